@@ -25,12 +25,12 @@ public sealed class DialogueTests(RealDialogues real) : IClassFixture<RealDialog
     public async Task The_simulated_clients_behave_as_the_real_library(string name)
     {
         var ours = string.Join('\n', await DialogueRuns.Simulated(LinesOf(name)));
-        var theirs = string.Join('\n', await real.Of(name));
+        var theirs = string.Join('\n', await OrFailure(real.Of(name)));
 
         // Load can change a real run, so one that differs gets more attempts.
         for (var attempt = 0; attempt < 2 && ours != theirs; attempt++)
         {
-            theirs = string.Join('\n', await DialogueRuns.Real(LinesOf(name)));
+            theirs = string.Join('\n', await OrFailure(DialogueRuns.Real(LinesOf(name))));
         }
         Assert.NotEmpty(theirs);
         Assert.True(ours == theirs, $"real:\n{theirs}\nsimulated:\n{ours}");
@@ -39,6 +39,9 @@ public sealed class DialogueTests(RealDialogues real) : IClassFixture<RealDialog
     internal static Func<Talk, List<string>> LinesOf(string name) => talk =>
     {
         All[name](talk);
-        return talk.Lines;
+        return [.. talk.Lines];
     };
+
+    private static async Task<List<string>> OrFailure(Task<List<string>> run) =>
+        await Record.ExceptionAsync(() => run) is { } error ? [$"{error}"] : await run;
 }

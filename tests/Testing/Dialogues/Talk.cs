@@ -39,6 +39,9 @@ internal sealed class Talk(ServiceHost? host, string bootstrap) : IDisposable
     /// <summary>The client whose calls may hang.</summary>
     public IClient? Busy { get; set; }
 
+    /// <summary>True while handlers must not disturb the end of a consumer.</summary>
+    public bool IsReleasing { get; set; }
+
     public string Bootstrap => bootstrap;
 
     public static Message<string, string> Of(string value, string? key = null) =>
@@ -185,13 +188,22 @@ internal sealed class Talk(ServiceHost? host, string bootstrap) : IDisposable
 
     public void Dispose() => Enumerable.Reverse(_clients).ToList().ForEach(Release);
 
-    /// <summary>Waits for a limited time, because librdkafka sometimes never ends a consumer.</summary>
+    /// <summary>
+    /// Ends a consumer's rebalance and closes it first. Otherwise librdkafka may spin in Dispose for ever.
+    /// </summary>
     public void Release(IDisposable client)
     {
         _clients.Remove(client);
-
-        // The admin client of Confluent.Kafka throws if it is disposed twice.
-        Within(TimeSpan.FromSeconds(5), () => Record.Exception(client.Dispose));
+        Action[] calls = client is IConsumer<string, string> consumer
+            ?
+            [
+                () => consumer.IncrementalAssign(M[..0]), () => consumer.IncrementalUnassign([]),
+                () => consumer.Assign(M[..0]), consumer.Unassign, consumer.Close,
+            ]
+            : [];
+        IsReleasing = true;
+        Within(Long / 4, () => Array.ConvertAll([.. calls, client.Dispose], Record.Exception));
+        IsReleasing = false;
     }
 
     /// <summary>Gives up on a call of the real library after a time. The call must not throw.</summary>

@@ -61,6 +61,12 @@ internal static class TimingDialogues
             t.Try(() => producer.CommitTransaction());
             t.Try(() => producer.AbortTransaction());
         },
+        ["the error handler learns of a missing partition"] = t =>
+        {
+            var consumer = t.Consumer<string, string>(b => b.SetErrorHandler((_, error) => t.Say(error)));
+            consumer.Assign(new TopicPartitionOffset("t", 7, 0));
+            t.PollUntil(() => t.Lines.Count > 0, consumer);
+        },
         ["an invalid pattern"] = t => t.Try(() => t.Consumer().Subscribe("^orders[")),
         ["another thread seeks and commits during Consume"] = t =>
         {
@@ -76,7 +82,7 @@ internal static class TimingDialogues
         {
             var consumer = t.Assigned(0);
             var both =
-                Task.WhenAll(Task.Run(() => consumer.Consume(Long)), Task.Run(() => consumer.Consume(Long)));
+                Task.WhenAll(Task.Run(() => consumer.Consume()), Task.Run(() => consumer.Consume()));
             t.Fill(2);
             t.Say(both.Result.Select(static one => one.Message.Value).Order());
         },

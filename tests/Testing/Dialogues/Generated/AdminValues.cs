@@ -19,7 +19,7 @@ internal static class AdminValues
     public static Gen<object?>? Of(Type type, string owner, string name) => (type.Name, owner, name) switch
     {
         (_, _, "options") => Gen.Frequency((1, Gen.Constant<object?>(null)), (3, CallValues.Filled(type))),
-        (_, _, "RequestTimeout") => CallValues.Mostly([null, Talk.Long], Talk.Long, TimeSpan.FromSeconds(-1)),
+        (_, _, "RequestTimeout") => CallValues.Mostly([Talk.Long], null, TimeSpan.FromSeconds(-1)),
         (_, _, "OperationTimeout") =>
             CallValues.Mostly([null, null, Talk.Long], Talk.Long, TimeSpan.FromHours(2)),
         (_, _, "group" or "groups") => Groups,

@@ -51,6 +51,10 @@ internal static class ClientMembers
         // The partition is random.
         (_, ["m", Message<string, string> { Key: null or "" }, _]) => false,
 
+        // Both libraries retry a missing partition until the timeout.
+        ("SendOffsetsToTransaction", [List<TopicPartitionOffset> all, ..]) =>
+            all.TrueForAll(static one => one.TopicPartition == Talk.T0 || one.Topic == "m"),
+
         // librdkafka ends the process if these calls name something twice.
         ("IncrementalUnassign" or "DeleteTopicsAsync", [IEnumerable<object> all, ..]) => AreDistinct(all),
         (_, [List<TopicSpecification> all, _]) => AreDistinct(all.Select(static one => one.Name)),

@@ -19,12 +19,17 @@ internal sealed class Scene
     /// <summary>The serializers of the client under test throw for this value.</summary>
     public const string Poison = "poison";
 
+    /// <summary>Records then stay in the queue until Flush or the end of their transaction.</summary>
+    public const string Lingers = "linger.ms=250000";
+
     private const int Slices = 4;
 
     private readonly Script _script;
     private readonly ConcurrentQueue<string> _notes = new();
     private IClient? _client;
     private IConsumer<string, string>? _rival;
+    private IProducer<string, string>? _open;
+    private bool _hasMarkers;
 
     public Scene(Talk talk, Script script, int pauseMs)
     {
@@ -47,7 +52,7 @@ internal sealed class Scene
     public ConsumeResult<string, string> LastResult { get; private set; } =
         new() { TopicPartitionOffset = Talk.At(0), Message = new() };
 
-    /// <summary>True if a rebalance has failed in a way that librdkafka does not recover from.</summary>
+    /// <summary>True if a rebalance has failed. librdkafka may not recover, so the script ends.</summary>
     public bool IsStuck { get; private set; }
 
     public IConsumer<string, string> Observer => field ??= Talk.Consumer(Talk.Uncommitted);
@@ -78,6 +83,22 @@ internal sealed class Scene
 
     public object? Call(MethodInfo member, object?[] arguments)
     {
+        // librdkafka would take a change of the assignment as the answer to a rebalance that waits.
+        if (member.Name.EndsWith("ssign") && _script.Calls("Subscribe"))
+        {
+            Note("before", Consumed(Outcome(() => ((IConsumer<string, string>)_client!).Consume(Pause))));
+            if (IsStuck)
+            {
+                return null;
+            }
+        }
+
+        // librdkafka's Close may commit the offset of a fetched transaction marker, past unread records.
+        if (member.Name == "Close" && _hasMarkers && _client is IConsumer<string, string> closing)
+        {
+            closing.Pause(closing.Assignment);
+        }
+        Talk.IsReleasing = member.Name == "Close" && _script.Settings.Any(IsIncremental);
         var result = Outcome(() => Invoke(member, arguments));
         return member.Name switch
         {
@@ -107,13 +128,22 @@ internal sealed class Scene
     public void Write(TopicPartition to, string value) =>
         Writer.ProduceAsync(to, new() { Value = value, Timestamp = Talk.Stamp(5) }).Wait();
 
-    public void WriteAborted()
+    /// <summary>Writes a record in a new transaction, or ends the open one.</summary>
+    public void ToggleTransaction(bool commits)
     {
-        var producer = Talk.Begun();
-        producer.ProduceAsync(Talk.T0, new() { Value = "aborted", Timestamp = Talk.Stamp(6) }).Wait();
-        Settle();
-        producer.AbortTransaction();
+        if (_open is null)
+        {
+            _open = Talk.Begun(SceneClients.Completed([]));
+            _open.ProduceAsync(Talk.T0, new() { Value = "in doubt", Timestamp = Talk.Stamp(6) }).Wait();
+            return;
+        }
+        (commits ? _open.CommitTransaction : (Action)_open.AbortTransaction)();
+        (_open, _hasMarkers) = (null, true);
     }
+
+    public void Configure(string name, string value) => Talk.Admin
+        .IncrementalAlterConfigsAsync(new() { [TalkSteps.Topic] = [new() { Name = name, Value = value }] })
+        .Wait();
 
     public List<string> ReadAll()
     {
@@ -180,9 +210,9 @@ internal sealed class Scene
             return result;
         }
 
-        // Without a background poll, the task of a record ends only in a later step.
-        var needsPoll = _script.Settings.Any(static one => one.Contains("background.poll"));
-        return Task.WaitAny([task], needsPoll ? Pause : Talk.Long) < 0 ? "pending"
+        // Without a background poll or with lingering, the task of a record ends only in a later step.
+        var endsLater = _script.Settings.Any(static one => one.Contains("background.poll") || one == Lingers);
+        return Task.WaitAny([task], endsLater ? Pause : Talk.Long) < 0 ? "pending"
             : task.IsCompletedSuccessfully ? member.ReturnType.GetProperty("Result")?.GetValue(task)
             : new object?[] { task.Status, task.Exception?.InnerException };
     }
@@ -195,14 +225,14 @@ internal sealed class Scene
         const int ResultsMax = 30;
         var consumer = (IConsumer<string, string>)_client!;
         List<object?> all = [first];
-        while (consumer.Assignment.Count > 1 && all is { Count: < ResultsMax } and [.., not null])
+        while ((consumer.Assignment.Count > 1 || consumer.Subscription is not ([] or ["t"]))
+            && all is { Count: < ResultsMax } and [.., not null])
         {
             all.Add(Outcome(() => consumer.Consume(Pause)));
         }
         all = [.. all.OrderBy(Dump.Of, StringComparer.Ordinal)];
         IsStuck = all.Exists(static one =>
-            one is Exception and not (ConsumeException or OperationCanceledException or OverflowException))
-            && _script.Settings.Any(static one => IsIncremental(one) || one.StartsWith("@assigned"));
+            one is Exception and not (ConsumeException or OperationCanceledException or OverflowException));
         LastResult = all.OfType<ConsumeResult<string, string>>().LastOrDefault() ?? LastResult;
         return IsStuck ? all.OfType<Exception>().Select(static one => one.GetType().Name).Distinct() : all;
     }

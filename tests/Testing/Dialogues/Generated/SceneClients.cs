@@ -59,7 +59,8 @@ internal sealed class SceneClients(Scene scene, Script script) : ISerializer<str
         value == Scene.Poison ? throw new FormatException() : value;
 
     private string? Behaviour(string handler) =>
-        Array.Find(script.Settings, one => one.StartsWith($"@{handler}="))?.Split('=')[1];
+        Array.Find(scene.Talk.IsReleasing ? [] : script.Settings, one =>
+            one.StartsWith($"@{handler}="))?.Split('=')[1];
 
     private void AddHandlers(ProducerBuilder<string, string> builder)
     {
@@ -73,7 +74,6 @@ internal sealed class SceneClients(Scene scene, Script script) : ISerializer<str
     private void AddHandlers(ConsumerBuilder<string, string> builder)
     {
         builder.SetValueDeserializer(this)
-            .SetErrorHandler((_, error) => scene.Note("error", error))
             .SetOffsetsCommittedHandler((_, offsets) => scene.Note("committed", offsets))
             .SetPartitionsLostHandler((_, positions) => scene.Note("lost", Sorted(positions)))
             .SetPartitionsAssignedHandler((consumer, partitions) =>

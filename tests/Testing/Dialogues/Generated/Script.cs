@@ -18,6 +18,8 @@ internal sealed record Script(Type Client, string[] Settings, IReadOnlyList<Scri
         .. Settings.Select(gone => this with { Settings = [.. Settings.Where(one => one != gone)] }),
     ];
 
+    public bool Calls(string member) => Steps.Any(step => step.Member?.Name == member);
+
     /// <summary>Runs each step when the caller asks for its line.</summary>
     public IEnumerable<string> Play(Talk talk, int pauseMs)
     {

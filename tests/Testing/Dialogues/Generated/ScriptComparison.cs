@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using System.Linq;
-using System.Text.RegularExpressions;
 using System.Threading.Tasks;
 
 namespace Testbed.Tests.Testing.Dialogues;
@@ -54,14 +53,12 @@ internal static class ScriptComparison
     }
 
     /// <summary>
-    /// Recognizes by its simulated result a call that Confluent.Kafka never ends, or only at its timeout.
+    /// Recognizes by its simulated result a call that Confluent.Kafka never ends.
     /// </summary>
     private static bool NeverEnds((ScriptStep Step, string Line) call) => call.Step.Member?.Name switch
     {
         "DeleteRecordsAsync" => call.Line.StartsWith("[Faulted, KafkaException"),
         "DescribeUserScramCredentialsAsync" => call.Line.EndsWith("Descriptions=[]}"),
-        "SendOffsetsToTransaction" =>
-            call.Line.Contains("Local_TimedOut") && Regex.IsMatch(call.Step.Text, "new/|t/7"),
         _ => false,
     };
 

@@ -30,7 +30,7 @@ internal static class Scripts
 
     private static readonly string[] ProducerSettings =
     [
-        "message.max.bytes=1000", "compression.type=lz4|batch.num.messages=1|linger.ms=0",
+        "message.max.bytes=1000", $"compression.type=lz4|batch.num.messages=1|linger.ms=0|{Scene.Lingers}",
         "partitioner=murmur2|partitioner=fnv1a_random|@partitioner=last|@partitioner=outside",
         "queue.buffering.max.messages=2|queue.buffering.max.kbytes=1",
         "dotnet.producer.enable.background.poll=false|dotnet.producer.enable.delivery.reports=false"
@@ -48,8 +48,16 @@ internal static class Scripts
         ScriptStep.Of("another member joins or leaves", static scene => scene.ToggleRival()),
         ScriptStep.Of("a record arrives", static scene => scene.Write(Talk.T0, "late")),
         ScriptStep.Of("an unreadable record arrives", static scene => scene.Write(Talk.T0, Scene.Poison)),
-        ScriptStep.Of("a transaction is aborted", static scene => scene.WriteAborted()),
+        ScriptStep.Of("a transaction begins or aborts", static scene => scene.ToggleTransaction(false)),
+        ScriptStep.Of("a transaction begins or commits", static scene => scene.ToggleTransaction(true)),
+        ScriptStep.Of(
+            "two records expire", static scene => scene.Talk.Admin.DeleteRecordsAsync([Talk.At(2)]).Wait()),
         Committed);
+
+    private static readonly Gen<ScriptStep> TopicEvents = Gen.Elements(
+        ScriptStep.Of("t refuses large records", static scene => scene.Configure("max.message.bytes", "500")),
+        ScriptStep.Of(
+            "t stamps records", static scene => scene.Configure("message.timestamp.type", "LogAppendTime")));
 
     public static Dictionary<string, Gen<Script>> Kinds { get; } = new()
     {
@@ -57,11 +65,15 @@ internal static class Scripts
         ["subscribed"] = Reading("Subscribe"),
         ["producer"] = Of(
             Producer,
-            Some([.. ProducerSettings, "acks=1|enable.idempotence=true"]),
+            Some([.. ProducerSettings, "acks=0|acks=1|enable.idempotence=true"]),
             [
+                TopicEvents,
                 .. Mix(12, (1, Calls(Producer)), (1, Calls(Producer, "Produce", "ProduceAsync"))),
                 Gen.Constant(Written),
-            ]),
+            ])
+
+            // Without acknowledgements, a refused record loses an unpredictable number of later ones.
+            .Where(static one => !one.Settings.Contains("acks=0") || !one.Steps[0].Text.Contains("refuses")),
         ["transactions"] = Of(
             Producer,
             Some(ProducerSettings).Select(static string[] (some) => ["transactional.id=x", .. some]),
@@ -90,15 +102,16 @@ internal static class Scripts
 
     private static Gen<Script> Reading(string start) => Of(
         Consumer,
-        Some(ConsumerSettings).Where(static some => some.Count(Scene.IsIncremental) < 2),
+        Some(ConsumerSettings).Where(static some =>
+            some.Count(static one => Scene.IsIncremental(one) || one == "@revoked=returns") < 2),
         [
             Calls(Consumer, start),
-            .. Mix(14, (6, Calls(Consumer)), (3, Calls(Consumer, "Consume")), (1, GroupEvents)),
+            .. Mix(14, (6, Calls(Consumer)), (3, Calls(Consumer, "Consume")), (2, GroupEvents)),
             Calls(Consumer, "Close"),
             Gen.Constant(Committed),
-        ]).Select(static script => !script.Settings.Any(Scene.IsIncremental) ? script : script with
+        ]).Select(static script => !script.Calls("Subscribe") ? script : script with
         {
-            // librdkafka never returns from disposing a cooperative member that was not closed.
+            // librdkafka may never return from disposing a member that was not closed.
             Steps = [.. script.Steps.Where(static step => step.Member?.Name != "Dispose")],
         });
 

@@ -27,7 +27,7 @@ internal sealed class ConsumerSession : IBusyClient
     {
         (Link, Settings, Handlers) = (link, settings, handlers);
         link.Handlers.NeedsPolls = true;
-        link.Notices.OnThrown = thrown => _thrown = thrown;
+        link.Notices.OnThrown = thrown => _thrown ??= thrown;
         link.Notices.AddFigures = AddFigures;
         Fetched = new FetchQueue(link, settings);
         Assignment = new ConsumerAssignment(this);

@@ -61,16 +61,22 @@ internal sealed class FetchQueue
         _reader.Unassign(held.Id);
     }
 
-    /// <summary>
-    /// Drops the fetched records when the partition is paused, and fetches them again later.
-    /// </summary>
     public void ApplyPause(HeldPartition held)
     {
-        if (held.IsPaused && NextOffset(held) is { Value: >= 0 } next)
+        if (held.IsPaused)
         {
-            Seek(held, next.Value, held.Position?.Epoch);
+            Rewind(held);
         }
         _reader.Pause(held.Id, held.IsPaused);
+    }
+
+    /// <summary>Drops the queued records of a partition, so that they are fetched again.</summary>
+    public void Rewind(HeldPartition held)
+    {
+        if (NextOffset(held) is { Value: >= 0 } next)
+        {
+            Seek(held, next.Value, held.Position?.Offset == next ? held.Position?.Epoch : null);
+        }
     }
 
     /// <summary>Moves to an offset. Offset.Unset applies auto.offset.reset.</summary>

@@ -26,7 +26,7 @@ internal sealed class GroupFollower
     private TopicSubscription? _postponed;    // a subscription that waits for the end of a rebalance
     private List<string> _topics = [];        // the existing topics of the subscription
     private List<EnginePartition>? _owned;    // the group's assignment; null if there is none
-    private bool _isInHandler;
+    private bool _isInHandler;                // a rebalance waits for Consume to run a handler
     private bool _mustLeave;
     private bool _hasLeftEarly;
     private bool _isResubscribed;             // the consumer must rejoin even if its topics are the same
@@ -85,12 +85,24 @@ internal sealed class GroupFollower
     private GroupOptions Options => _session.Settings.Group;
 
     public async EngineTask<CommitResult> Commit(
-        SortedDictionary<EnginePartition, OffsetAndMetadata> offsets) =>
-        _hasLeftEarly ? new CommitResult(EngineError.UnknownMemberId, MayBeStored: false)
-        : !_membership.MayCommit
-            && Options is { Protocol: Client.GroupProtocol.Consumer, InstanceId: not null }
-            ? new CommitResult(EngineError.StaleMemberEpoch, MayBeStored: false)
-            : await _commits.Commit(offsets, Link.Shard.Now.PlusMs(Options.SessionTimeoutMs));
+        SortedDictionary<EnginePartition, OffsetAndMetadata> offsets)
+    {
+        if (_hasLeftEarly && Options.InstanceId is null)
+        {
+            await Link.Pause(1);
+            return new CommitResult(EngineError.UnknownMemberId, MayBeStored: false);
+        }
+        if (!_membership.MayCommit && !_session.Settings.IsClassic && Options.InstanceId is not null)
+        {
+            return new CommitResult(EngineError.StaleMemberEpoch, MayBeStored: false);
+        }
+        var result = await _commits.Commit(offsets, Link.Shard.Now.PlusMs(Options.SessionTimeoutMs));
+        if (result.Error == EngineError.FencedInstanceId)
+        {
+            Stop(result.Error);
+        }
+        return result;
+    }
 
     public void Subscribe(TopicSubscription wanted)
     {
@@ -152,12 +164,12 @@ internal sealed class GroupFollower
     public void BeginClose()
     {
         (IsClosing, _mustLeave, _postponed, _topics) = (true, true, null, []);
-        Subscription = TopicSubscription.None;
-        if (_isInHandler && !_membership.KeepsPartitions)
+        (var former, Subscription) = (Subscription, TopicSubscription.None);
+        if (_isInHandler && former != Subscription && !_membership.KeepsPartitions)
         {
             // During an eager rebalance librdkafka leaves first, so the last commit of a dynamic member
             // fails.
-            _hasLeftEarly = Options.InstanceId is null;
+            _hasLeftEarly = true;
             _session.Assignment.Clear();
         }
         _news.WakeAll();
@@ -216,6 +228,17 @@ internal sealed class GroupFollower
         : _owned?.FindAll(one => !_topics.Contains(one.Topic)) is [_, ..] unwanted ? unwanted
         : null;
 
+    private void Stop(EngineError failure)
+    {
+        if (FatalError is null)
+        {
+            FatalError = Errors.Of((ErrorCode)failure, isFatal: true);
+            (_owned, _mustLeave) = (null, false);
+            _session.Assignment.Clear();
+            _session.Fail(Errors.Of(ErrorCode.Local_Fatal, $"Fatal error: {failure}", isFatal: true));
+        }
+    }
+
     private async EngineTask Lose()
     {
         var failure = _membership.TakeFailure();
@@ -223,10 +246,7 @@ internal sealed class GroupFollower
         if (failure is EngineError.FencedInstanceId or EngineError.UnreleasedInstanceId
             or EngineError.UnsupportedAssignor)
         {
-            FatalError = Errors.Of((ErrorCode)failure, isFatal: true);
-            (_owned, _mustLeave) = (null, false);
-            _session.Assignment.Clear();
-            _session.Fail(Errors.Of(ErrorCode.Local_Fatal, $"Fatal error: {failure}", isFatal: true));
+            Stop(failure);
             return;
         }
         IsLost = true;
@@ -282,8 +302,11 @@ internal sealed class GroupFollower
         {
             _owned = [.. assignment];
             _membership.OnTaken(hasGivenUp: revoked.Count > 0);
-            await CallHandler(() => _session.Rebalances.Assign(added));
-            _owned = IsClosing ? null : _owned;
+            if (_session.Settings.IsClassic || revoked.Count + added.Count > 0)
+            {
+                await CallHandler(() => _session.Rebalances.Assign(added));
+                _owned = _hasLeftEarly ? null : _owned;
+            }
         }
     }
 

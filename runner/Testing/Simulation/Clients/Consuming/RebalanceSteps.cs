@@ -105,6 +105,7 @@ internal sealed class RebalanceSteps(ConsumerSession session)
     /// </summary>
     private void Step(Action step)
     {
+        session.Assignment.All.ForEach(session.Fetched.Rewind);    // librdkafka pauses all of them meanwhile
         var isDone = session.Link.Notices.Run(IsCooperative && session.Handlers.ReturnsRevoked
             ? static () => throw new InvalidOperationException(
                 "With a cooperative assignor, the revoked and lost handlers must not return partitions.")

@@ -35,7 +35,8 @@ internal sealed class RecordRouter(ProducerSession session, Func<string, Partiti
         var topic = outgoing.Record.Topic;
         if (_missing.TryGetValue(topic, out var code) && !Link.Host.Run.HasTopic(topic))
         {
-            return Errors.Of(code == ErrorCode.UnknownTopicOrPart ? ErrorCode.Local_UnknownTopic : code);
+            return Errors.Of(
+                code == ErrorCode.TopicAuthorizationFailed ? code : ErrorCode.Local_UnknownTopic);
         }
         if (_waiting.TryGetValue(topic, out var records))
         {

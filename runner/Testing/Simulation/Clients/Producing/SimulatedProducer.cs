@@ -38,7 +38,9 @@ internal sealed class SimulatedProducer<TKey, TValue>(
 
     public int Poll(TimeSpan timeout) =>
         timeout.TotalMilliseconds is < -1 or > int.MaxValue && session.Settings.PollsInBackground
-            ? throw new ArgumentOutOfRangeException(nameof(timeout))
+            ? Poll(TimeSpan.Zero) is > 0 and var count
+                ? count
+                : throw new ArgumentOutOfRangeException(nameof(timeout))
             : session.Poll(Timeouts.OfCall(timeout), _isDependent);
 
     public int Flush(TimeSpan timeout) => session.Flush(Timeouts.OfCall(timeout), CancellationToken.None);
