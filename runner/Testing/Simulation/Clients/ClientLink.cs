@@ -21,7 +21,8 @@ internal sealed class ClientLink
         Name = $"{Cluster.Options.Connections.ClientId}#{Type}-{host.NextClientNumber()}";
     }
 
-    public event Action? Closed;
+    /// <summary>Lets the parts of the client clean up.</summary>
+    public Action? Closed { get; set; }
 
     public ServiceHost Host { get; }
 

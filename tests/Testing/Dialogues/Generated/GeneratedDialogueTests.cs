@@ -13,7 +13,7 @@ namespace Testbed.Tests.Testing.Dialogues;
 /// </summary>
 public sealed class GeneratedDialogueTests
 {
-    private const int FixedSeeds = 12;
+    private const int FixedSeeds = 20;
 
     [Fact]
     public Task Scripts_give_the_same_results_with_both_libraries() => Compare(firstSeed: 1, FixedSeeds);

@@ -98,7 +98,8 @@ internal static class Scripts
         ["settings"] = Of(typeof(IClient), Some([]), [.. Mix(60, (1, SettingValues.Builds))]),
     };
 
-    public static Script Of(string kind, int seed) => Kinds[kind].Sample(1, new Rnd((ulong)seed), 10)[0];
+    public static Script Of(string kind, int seed) =>
+        Kinds[kind].Sample(1, new Rnd(Foundation.StableHash.Of($"{kind} {seed}")), 10)[0];
 
     private static Gen<Script> Reading(string start) => Of(
         Consumer,
@@ -106,7 +107,13 @@ internal static class Scripts
             some.Count(static one => Scene.IsIncremental(one) || one == "@revoked=returns") < 2),
         [
             Calls(Consumer, start),
-            .. Mix(14, (6, Calls(Consumer)), (3, Calls(Consumer, "Consume")), (2, GroupEvents)),
+            .. Mix(
+                18,
+                (5, Calls(Consumer)),
+                (4, Calls(Consumer, "Consume")),
+                (2, Calls(Consumer, "Seek", "Pause", "Resume")),
+                (2, Calls(Consumer, "StoreOffset", "Commit", "Position", "GetWatermarkOffsets")),
+                (2, GroupEvents)),
             Calls(Consumer, "Close"),
             Gen.Constant(Committed),
         ]).Select(static script => !script.Calls("Subscribe") ? script : script with

@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using System.Threading.Tasks;
-using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Testbed.Foundation;
 using Testbed.Wire;

@@ -61,7 +61,8 @@ internal static class GroupOffsetCalls
     {
         var group = calls.Only(groups);
         var (cluster, deadline) = (calls.Link.Cluster, calls.Enter(options.RequestTimeout));
-        var (id, given) = (Arguments.Name(group.Group), group.TopicPartitionOffsets.ToList());
+        var id = Arguments.Name(group.Group);
+        var given = group.TopicPartitionOffsets.OrderBy(static one => one.TopicPartition.ToEngine()).ToList();
         var valid = given.ToEngine();
         if (valid.Count == 0 || valid.Count < given.Count)
         {

@@ -1,10 +1,8 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using Confluent.Kafka;
 using Testbed.Client;
 using Testbed.Foundation;
-using Testbed.Wire.Messages;
 using EngineIsolation = Testbed.Client.IsolationLevel;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 

@@ -1,6 +1,4 @@
-using System;
 using System.Collections.Generic;
-using System.Linq;
 using Confluent.Kafka;
 
 namespace Testbed.Testing.Simulation;

@@ -4,8 +4,11 @@ using System.Linq;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
+using Testbed.Foundation;
+using Testbed.Wire;
 using Testbed.Wire.Messages;
 using EngineError = Testbed.Wire.ErrorCode;
+using ErrorCode = Confluent.Kafka.ErrorCode;
 
 namespace Testbed.Testing.Simulation;
 
@@ -26,7 +29,7 @@ internal static class TopicCalls
             Topics = [.. topics.Select(Creatable)],
         };
         var names = request.Topics.ConvertAll(static one => one.Name);
-        return Refusal(names) ?? calls.Ask(request, deadline, (CreateTopicsResponse response) => Outcomes(
+        return calls.Ask(names, request, deadline, (CreateTopicsResponse response) => Outcomes(
                 names,
                 request.TimeoutMs,
                 response.Topics.Select(static one => (one.Name, one.ErrorCode, one.ErrorMessage)))
@@ -42,7 +45,7 @@ internal static class TopicCalls
         var names = topics.Select(Arguments.Name).ToList();
         var request = new DeleteTopicsRequest { TimeoutMs = timeoutMs, TopicNames = names };
         calls.Link.Host.Run.OnDeletingTopic();
-        return Refusal(names) ?? calls.Ask(request, deadline, (DeleteTopicsResponse response) => Outcomes(
+        return calls.Ask(names, request, deadline, (DeleteTopicsResponse response) => Outcomes(
                 names,
                 timeoutMs,
                 response.Responses.Select(static one => (one.Name!, one.ErrorCode, one.ErrorMessage)))
@@ -71,7 +74,7 @@ internal static class TopicCalls
                 brokers => request.Topics[^1].Assignments!.Add(new() { BrokerIds = [.. brokers] }));
         }
         var names = request.Topics.ConvertAll(static one => one.Name);
-        return Refusal(names) ?? calls.Ask(request, deadline, (CreatePartitionsResponse response) => Outcomes(
+        return calls.Ask(names, request, deadline, (CreatePartitionsResponse response) => Outcomes(
                 names,
                 request.TimeoutMs,
                 response.Results.Select(static one => (one.Name, one.ErrorCode, one.ErrorMessage)))
@@ -79,8 +82,11 @@ internal static class TopicCalls
             .OrThrow(static one => one.Error, static all => new CreatePartitionsException(all)));
     }
 
-    private static Task? Refusal(List<string> names) =>
-        names.Count == 0 ? AdminCalls.Invalid<bool>("Name one or more topics.") : null;
+    private static Task<TResult> Ask<T, TResult>(
+        this AdminCalls calls, List<string> names, IRequest request, Instant deadline, Func<T, TResult> read)
+        where T : class, IResponse<T> => names.Count == 0
+            ? AdminCalls.Invalid<TResult>("Name one or more topics.")
+            : calls.Ask(request, deadline, read);
 
     /// <summary>
     /// Orders the results as the request. A timeout is a success if the caller does not wait.

@@ -132,7 +132,7 @@ internal sealed class ConsumerSession : IBusyClient
             .Where(
                 other => other.Settings.Group.GroupId == Settings.Group.GroupId && !other.Group.IsRebalancing)
             .SelectMany(static other => other.Group.Owned);
-        if (run.Partitions.Where(one => Group.Subscription.Matches(one.Topic)).Except(shared).ToList()
+        if (run.Partitions.Where(one => Group.Latest.Matches(one.Topic)).Except(shared).ToList()
             is [var orphan, ..])
         {
             return $"is subscribed to {orphan}, which no member of its group has been assigned";

@@ -62,6 +62,9 @@ internal sealed class GroupFollower
     /// <summary>True from the loss of the partitions until their handler has returned.</summary>
     public bool IsLost { get; set; }
 
+    /// <summary>The subscription of the last call, which may not be in effect yet.</summary>
+    public TopicSubscription Latest => _postponed ?? Subscription;
+
     public bool IsClosing { get; private set; }
 
     public Error? FatalError { get; private set; }
@@ -106,6 +109,7 @@ internal sealed class GroupFollower
 
     public void Subscribe(TopicSubscription wanted)
     {
+        var wasPostponed = wanted == _postponed;
         _postponed = IsRebalancing && _session.Settings.IsClassic ? wanted : null;
         if (_postponed is not null || wanted == Subscription)
         {
@@ -123,7 +127,7 @@ internal sealed class GroupFollower
             {
                 OnTopics([]);
             }
-            _isResubscribed = _session.Settings.IsClassic && _topics.Count > 0;
+            _isResubscribed = wasPostponed && _topics.Count > 0;
             _ = _watch.Follow(wanted, OnTopics);
         }
         _news.WakeAll();
@@ -225,6 +229,7 @@ internal sealed class GroupFollower
     }
 
     private List<EnginePartition>? RevokedBeforeJoin() => !_membership.KeepsPartitions ? _owned
+        : !_session.Settings.IsClassic ? null
         : _owned?.FindAll(one => !_topics.Contains(one.Topic)) is [_, ..] unwanted ? unwanted
         : null;
 

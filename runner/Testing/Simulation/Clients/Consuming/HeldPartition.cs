@@ -1,6 +1,5 @@
 using Confluent.Kafka;
 using Testbed.Client;
-using Testbed.Foundation;
 using EngineOffset = Testbed.Foundation.Offset;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 using Offset = Confluent.Kafka.Offset;

@@ -18,7 +18,7 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
         return Entered.Poll(timeoutMs, CancellationToken.None) is { } item ? Convert(item) : null;
     }
 
-    public ConsumeResult<TKey, TValue> Consume(CancellationToken cancellationToken)
+    public ConsumeResult<TKey, TValue> Consume(CancellationToken cancellationToken = default)
     {
         while (true)
         {

@@ -1,12 +1,10 @@
 using System.Collections.Generic;
 using System.Linq;
 using Confluent.Kafka;
-using Testbed.Client;
 using Testbed.Foundation;
 using CommittedOffsets = Confluent.Kafka.CommittedOffsets;
 using EngineOffset = Testbed.Foundation.Offset;
 using EnginePartition = Testbed.Foundation.TopicPartition;
-using Offset = Confluent.Kafka.Offset;
 
 namespace Testbed.Testing.Simulation;
 

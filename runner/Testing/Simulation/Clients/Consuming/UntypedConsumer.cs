@@ -18,7 +18,7 @@ internal abstract class UntypedConsumer(ConsumerSession session) : SimulatedClie
     public List<TopicPartition> Assignment =>
         Entered.Assignment.All.ConvertAll(static held => held.Id.ToConfluent());
 
-    public List<string> Subscription => [.. Entered.Group.Subscription.Names];
+    public List<string> Subscription => [.. Entered.Group.Latest.Names];
 
     public IConsumerGroupMetadata ConsumerGroupMetadata => new GroupMembershipToken(Entered.Group.Identity);
 
@@ -36,8 +36,11 @@ internal abstract class UntypedConsumer(ConsumerSession session) : SimulatedClie
     public void Subscribe(IEnumerable<string> topics)
     {
         Link.Enter();
-        var names =
-            topics.Select(static one => one ?? throw new ArgumentNullException(nameof(topics))).ToList();
+        var names = topics.ToList();
+        if (names.Contains(null!))
+        {
+            throw new ArgumentNullException(nameof(topics), "No topic may be null.");
+        }
         if (names.Count == 0 || names.Contains("") || names.HasDuplicates())
         {
             throw Errors.Invalid("Name one or more different topics.");

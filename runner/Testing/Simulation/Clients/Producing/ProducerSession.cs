@@ -65,6 +65,11 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
             (_queueLength, _queuedBytes) = (_queueLength + 1, _queuedBytes + outgoing.ValueBytes);
             BusyPolls.Of(Link.Process).OnWork();
         }
+        else if (refusal.Code is ErrorCode.MsgSizeTooLarge or ErrorCode.Local_QueueFull)
+        {
+            _ = Link.Cluster.FindTopic(
+                record.Topic, Link.Shard.Now);    // librdkafka looks it up all the same
+        }
         return refusal;
     }
 

@@ -44,6 +44,10 @@ internal sealed class RecordRouter(ProducerSession session, Func<string, Partiti
             return null;
         }
         var known = Link.Cluster.Metadata.TopicOf(topic);
+        if (known.Error == EngineError.InvalidTopicException)
+        {
+            return Errors.Of(ErrorCode.Local_UnknownTopic);
+        }
         if (known is { IsFound: true, Topic.PartitionCount: > 0 and var count })
         {
             return Send(outgoing, count);

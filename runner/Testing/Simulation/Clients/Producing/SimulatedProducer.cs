@@ -19,21 +19,25 @@ internal sealed class SimulatedProducer<TKey, TValue>(
     public override ProducerSession Producing => session;
 
     public Task<DeliveryResult<TKey, TValue>> ProduceAsync(
-        string topic, Message<TKey, TValue> message, CancellationToken cancellationToken) =>
+        string topic, Message<TKey, TValue> message, CancellationToken cancellationToken = default) =>
         ProduceAsync(new TopicPartition(topic, Partition.Any), message, cancellationToken);
 
     public Task<DeliveryResult<TKey, TValue>> ProduceAsync(
-        TopicPartition topicPartition, Message<TKey, TValue> message, CancellationToken cancellationToken) =>
+        TopicPartition topicPartition,
+        Message<TKey, TValue> message,
+        CancellationToken cancellationToken = default) =>
         SendAwaited(topicPartition, message, cancellationToken).Unwrap();
 
     public void Produce(
-        string topic, Message<TKey, TValue> message, Action<DeliveryReport<TKey, TValue>>? deliveryHandler) =>
+        string topic,
+        Message<TKey, TValue> message,
+        Action<DeliveryReport<TKey, TValue>>? deliveryHandler = null) =>
         Produce(new TopicPartition(topic, Partition.Any), message, deliveryHandler);
 
     public void Produce(
         TopicPartition topicPartition,
         Message<TKey, TValue> message,
-        Action<DeliveryReport<TKey, TValue>>? deliveryHandler) =>
+        Action<DeliveryReport<TKey, TValue>>? deliveryHandler = null) =>
         Send(topicPartition, message, deliveryHandler, mayWait: false).GetAwaiter().GetResult();
 
     public int Poll(TimeSpan timeout) =>
@@ -45,7 +49,7 @@ internal sealed class SimulatedProducer<TKey, TValue>(
 
     public int Flush(TimeSpan timeout) => session.Flush(Timeouts.OfCall(timeout), CancellationToken.None);
 
-    public void Flush(CancellationToken cancellationToken)
+    public void Flush(CancellationToken cancellationToken = default)
     {
         // Confluent.Kafka looks at the token only after it has waited this long.
         const int FirstWaitMs = 100;
@@ -135,8 +139,8 @@ internal sealed class SimulatedProducer<TKey, TValue>(
         {
             throw new ArgumentException("The timestamp must be of the type CreateTime.", nameof(message));
         }
-        ArgumentNullException.ThrowIfNull(to.Topic);
-        var record = new ProducerRecord(to.Topic, Bytes(key), Bytes(value))
+        var topic = to.Topic ?? throw new ArgumentNullException(nameof(to), "A record needs a topic.");
+        var record = new ProducerRecord(topic, Bytes(key), Bytes(value))
         {
             Partition = to.Partition.IsSpecial ? null : to.Partition.Value,
             TimestampMs = message.Timestamp.UnixTimestampMs is not 0 and var ms ? ms : Link.Shard.WallMs,
