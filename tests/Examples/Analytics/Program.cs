@@ -31,10 +31,6 @@ var config = new StreamConfig<StringSerDes, StringSerDes>
     // Streamiz keeps the records of a batch across a rebalance, and then reads them again.
     MaxPollRecords = 1,
 
-    // Streamiz restores a store only up to the first open transaction. That of a dead process must therefore
-    // end before its session does, which lasts 45 s.
-    TransactionTimeoutMs = 10_000,
-
     // After an error, Streamiz's orderly shutdown would commit the output of a half-processed record.
     InnerExceptionHandler = error =>
     {
@@ -52,7 +48,7 @@ using var termination = PosixSignalRegistration.Create(PosixSignal.SIGTERM, sign
     signal.Cancel = true;
     ended.TrySetResult();
 });
-using var stream = new KafkaStream(builder.Build(), config);
+using var stream = new KafkaStream(builder.Build(), config, new FullRestoreSupplier(config));
 stream.StateChanged += (_, state) =>
 {
     if (state.Equals(KafkaStream.State.ERROR))
