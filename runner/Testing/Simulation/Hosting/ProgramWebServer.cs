@@ -99,6 +99,14 @@ internal sealed class ProgramWebServer
             var (high, low) = Math.DivRem(request.ClientNode, 256);
             connection.CallMethod("set_RemoteIpAddress", new IPAddress([10, 0, (byte)high, (byte)low]));
             connection.CallMethod("set_LocalPort", request.Uri.Port);
+
+            // TestServer splits lists into several values, whereas Kestrel keeps each line as it is.
+            var headers = context.CallMethod("get_Request")!.CallMethod("get_Headers")!;
+            var strings = headers.GetType().GetProperty("Item")!.PropertyType;
+            foreach (var (name, values) in request.Headers.ByName)
+            {
+                headers.CallMethod("set_Item", name, strings.New([values]));
+            }
         };
         var handler = (HttpMessageHandler)_testServer.CallMethod("CreateHandler", describe)!;
         using var invoker = new HttpMessageInvoker(handler);

@@ -18,6 +18,10 @@ internal sealed class HeaderLines(params HttpHeaders?[] sources)
                 (one.Key, one.Key == "Set-Cookie" ? one.Value.ToArray() : [$"{one.Value}"])),
     ];
 
+    public IEnumerable<(string Name, string[] Values)> ByName => _lines.GroupBy(
+        static line => line.Name,
+        static (name, lines) => (name, lines.SelectMany(static line => line.Values).ToArray()));
+
     public void Add(string name, string value) => _lines.Add((name, [value]));
 
     public void CopyTo(HttpHeaders headers, HttpContent? content)
