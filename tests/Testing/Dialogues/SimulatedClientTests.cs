@@ -1,5 +1,4 @@
 using System;
-using Confluent.Kafka;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Simulation;
 using Xunit;

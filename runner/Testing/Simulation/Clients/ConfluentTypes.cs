@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
 using Confluent.Kafka;
@@ -23,16 +22,6 @@ internal static class ConfluentTypes
 
     public static List<TopicPartition> ToConfluent(this IEnumerable<EnginePartition> partitions) =>
         [.. partitions.Select(static one => one.ToConfluent())];
-
-    /// <summary>Builds one entry of a request for each topic.</summary>
-    public static List<T> ByTopic<T>(
-        this List<EnginePartition> partitions, Func<string, List<int>, T> entry) =>
-    [
-        .. partitions.GroupBy(
-            static one => one.Topic,
-            static one => one.Partition,
-            (topic, indexes) => entry(topic, [.. indexes])),
-    ];
 
     /// <summary>Gives each offset of a commit its own error.</summary>
     public static List<TopicPartitionOffsetError> ToConfluent(

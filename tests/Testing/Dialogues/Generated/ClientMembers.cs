@@ -55,6 +55,9 @@ internal static class ClientMembers
         ("SendOffsetsToTransaction", [List<TopicPartitionOffset> all, ..]) =>
             all.TrueForAll(static one => one.TopicPartition == Talk.T0 || one.Topic == "m"),
 
+        // librdkafka stops fetching, or passes the number to the broker as a timestamp.
+        ("Seek", [TopicPartitionOffset { Offset.Value: -5 or -1_000 }]) => false,
+
         // librdkafka ends the process if these calls name something twice.
         ("IncrementalUnassign" or "DeleteTopicsAsync", [IEnumerable<object> all, ..]) => AreDistinct(all),
         (_, [List<TopicSpecification> all, _]) => AreDistinct(all.Select(static one => one.Name)),

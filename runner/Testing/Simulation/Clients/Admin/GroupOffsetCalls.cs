@@ -30,9 +30,11 @@ internal static class GroupOffsetCalls
         {
             GroupId = id,
             RequireStable = options.RequireStableOffsets,
-            Topics = asked?.Order().ToList().ByTopic(
-                static (topic, indexes) =>
-                    new OffsetFetchRequestTopic { Name = topic, PartitionIndexes = indexes }),
+            Topics = asked?.Order()
+                .GroupBy(static one => one.Topic, static one => one.Partition)
+                .Select(
+                    static all => new OffsetFetchRequestTopic { Name = all.Key, PartitionIndexes = [.. all] })
+                .ToList(),
         };
         return calls.Link.Process.Begin(
             () => calls.ToCoordinator<OffsetFetchResponse>(

@@ -87,8 +87,8 @@ internal static class PartitionCalls
         var request = new ElectLeadersRequest
         {
             ElectionType = (sbyte)type,
-            TopicPartitions = all?.ByTopic(static (topic, indexes) =>
-                new ElectLeadersRequestTopicPartitions { Topic = topic, Partitions = indexes }),
+            TopicPartitions = all?.ConvertAll(static one =>
+                new ElectLeadersRequestTopicPartitions { Topic = one.Topic, Partitions = [one.Partition] }),
         };
         return calls.Ask(request, deadline, static (ElectLeadersResponse response) =>
         {

@@ -29,7 +29,6 @@ internal sealed class GroupFollower
     private bool _isInHandler;                // a rebalance waits for Consume to run a handler
     private bool _mustLeave;
     private bool _hasLeftEarly;
-    private bool _isResubscribed;             // the consumer must rejoin even if its topics are the same
     private bool _isExpelled;                 // Consume came too late, and the partitions are not yet lost
     private bool _awaitsConsume;              // the consumer must not join before the next Consume
 
@@ -100,7 +99,7 @@ internal sealed class GroupFollower
             return new CommitResult(EngineError.StaleMemberEpoch, MayBeStored: false);
         }
         var result = await _commits.Commit(offsets, Link.Shard.Now.PlusMs(Options.SessionTimeoutMs));
-        if (result.Error == EngineError.FencedInstanceId)
+        if (result.Error == EngineError.FencedInstanceId && !IsClosing)
         {
             Stop(result.Error);
         }
@@ -109,7 +108,7 @@ internal sealed class GroupFollower
 
     public void Subscribe(TopicSubscription wanted)
     {
-        var wasPostponed = wanted == _postponed;
+        var isRepeated = wanted == _postponed && wanted.Names.SequenceEqual(Subscription.Names);
         _postponed = IsRebalancing && _session.Settings.IsClassic ? wanted : null;
         if (_postponed is not null || wanted == Subscription)
         {
@@ -127,7 +126,10 @@ internal sealed class GroupFollower
             {
                 OnTopics([]);
             }
-            _isResubscribed = wasPostponed && _topics.Count > 0;
+            if (isRepeated)
+            {
+                Rejoin();
+            }
             _ = _watch.Follow(wanted, OnTopics);
         }
         _news.WakeAll();
@@ -181,9 +183,9 @@ internal sealed class GroupFollower
 
     private void OnTopics(List<string> topics)
     {
-        if (_isResubscribed || !topics.SequenceEqual(_topics))
+        if (!topics.SequenceEqual(_topics))
         {
-            (_topics, _isResubscribed) = (topics, false);
+            _topics = topics;
             _membership.RequestJoin("the subscribed topics have changed");
             _news.WakeAll();
         }

@@ -53,7 +53,8 @@ internal sealed class StoredOffsets(ConsumerSession session)
         var valid = offsets.ToEngine();
         _commitCount++;
         var result = await session.Group.Commit(valid);
-        var outcomes = (result with { Refused = [] }).ToConfluent(offsets);
+        result = result.Refused is [.., var last] ? result with { Error = last.Value, Refused = [] } : result;
+        var outcomes = result.ToConfluent(offsets);
         foreach (var one in outcomes.Where(static one => one is { Error.IsError: false, Offset.Value: >= 0 }))
         {
             if (session.Assignment.Find(one.TopicPartition.ToEngine()) is { } held
