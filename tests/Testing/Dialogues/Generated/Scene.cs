@@ -105,7 +105,7 @@ internal sealed class Scene
             "Consume" => Consumed(result),
             "Close" or "Dispose" => new[] { result, Replace() },
             "OffsetsForTimes" => Regex.Replace(    // leaves out the leader epochs
-                Dump.Of(result), @"(\d)e[-\d]*", "$1", RegexOptions.NonBacktracking),
+                Dump.Of(result), @"(?<digit>\d)e[-\d]*", "${digit}", RegexOptions.NonBacktracking),
 
             // A broker has either code for a topic that it is creating.
             "GetMetadata" => Dump.Of(result).Replace("LeaderNotAvailable", "UnknownTopicOrPart"),

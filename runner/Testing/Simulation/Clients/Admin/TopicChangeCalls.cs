@@ -13,7 +13,7 @@ using ErrorCode = Confluent.Kafka.ErrorCode;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>The calls of a simulated admin client that create, extend and delete topics.</summary>
-internal static class TopicCalls
+internal static class TopicChangeCalls
 {
     private const int PartitionsMax = 100_000;
     private const int BrokersMax = 10_000;
