@@ -10,6 +10,7 @@ namespace Testbed.Testing.Simulation;
 internal sealed class CallPoint
 {
     private const long DefaultSessionMs = 45_000;
+    private const long TakeoverMs = 60_000;
     private const long AutoCommitMs = 5_000;    // librdkafka's default interval
 
     private readonly int _node;
@@ -91,6 +92,9 @@ internal sealed class CallPoint
             CallEffect.ClockAhead => random.Between(1_000, 120_000),
             CallEffect.LoseResponse when _kind is ServiceCallKind.Http or ServiceCallKind.Fake => 0,
             CallEffect.LoseResponse when random.Chance(1, 3) => 100,
+
+            // The other instance finishes all work meanwhile, so nothing repairs a stale write.
+            CallEffect.Freeze when SharesGroup && random.Chance(1, 4) => pastSession + TakeoverMs,
             _ => random.Chance(SharesGroup ? 7 : 4, 8) ? pastSession : random.Between(1_000, 12_000),
         };
         return ms / 100 * 100;
