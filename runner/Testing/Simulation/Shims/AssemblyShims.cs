@@ -15,7 +15,11 @@ internal static class AssemblyShims
 
     public static Assembly? GetEntryAssembly() => Current.Entry;
 
-    public static string get_Location(Assembly self) => ProgramContext.PathOf(self);
+    /// <summary>The `testbed` program has the runtime in its one file, but a compiler needs paths.</summary>
+    public static string get_Location(Assembly self) =>
+        self.Location is "" && self.GetName().Name is { } name && Frameworks.IsInRuntime(name)
+            ? Path.Combine(Frameworks.Runtime, $"{name}.dll")
+            : ProgramContext.PathOf(self);
 
     public static AssemblyName[] GetReferencedAssemblies(Assembly self) =>
         Array.FindAll(self.GetReferencedAssemblies(), static one => one.Name != RewriteScope.PackageName);
