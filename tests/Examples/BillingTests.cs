@@ -36,11 +36,12 @@ public sealed class BillingTests
     {
         private readonly Dictionary<int, Invoice> _byOrder = [];
 
-        public Task<Invoice> GetOrAddAsync(Invoice invoice, CancellationToken cancellation)
+        public async Task<Invoice> GetOrAddAsync(Invoice invoice, CancellationToken cancellation)
         {
             var order = invoice.OrderId;
-            FakeCall.Run("invoices", $"stored the invoice of {order}", () => _byOrder.TryAdd(order, invoice));
-            return Task.FromResult(_byOrder[order]);
+            await FakeCall.RunAsync(
+                "invoices", $"stored the invoice of {order}", () => _byOrder.TryAdd(order, invoice));
+            return _byOrder[order];
         }
     }
 }

@@ -1,4 +1,5 @@
 using System;
+using System.Threading.Tasks;
 using Testbed.Sim.Faults;
 
 namespace Testbed.Testing.Simulation;
@@ -40,4 +41,21 @@ public static class FakeCall
             }
         });
     }
+
+    /// <summary>
+    /// Like <see cref="Run"/>, but the request and the response each take a virtual millisecond. The service
+    /// goes on meanwhile, unless it awaits the task.
+    /// </summary>
+    /// <inheritdoc cref="Run" path="/param"/>
+    public static async Task RunAsync(
+        string target, string words, Action effect, Func<Exception>? lostResponse = null)
+    {
+        await Travel();
+        Run(target, words, effect, lostResponse);
+        await Travel();
+    }
+
+    private static Task Travel() => ServiceHost.Current is { } host
+        ? Task.Delay(TimeSpan.FromMilliseconds(1), host.Time)
+        : Task.CompletedTask;
 }

@@ -125,8 +125,12 @@ public sealed class SimulatedCluster
     public void RunUntilQuiet(TimeSpan? quietFor = null)
     {
         _run.LaunchServices();
-        var check = new QuietCheck(_run, _machine, quietFor ?? QuietDefault);
+        var check = new QuietCheck(_run, quietFor ?? QuietDefault);
         _run.RunWhile(check.Unfinished);
+        if (_run.ExtraQuiet > TimeSpan.Zero)
+        {
+            RunFor(_run.ExtraQuiet);
+        }
     }
 
     /// <summary>Returns the values of all committed records, partition by partition.</summary>

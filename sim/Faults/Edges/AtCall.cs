@@ -72,7 +72,7 @@ internal enum CallEffect
 {
     Kill,
 
-    /// <summary>The calling thread stops while the others go on. Then the process is killed.</summary>
+    /// <summary>The call is stuck while other code goes on. Then the process is killed.</summary>
     Hang,
     Freeze,
 

@@ -2,7 +2,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Shop;
 
-internal sealed class ShopDatabase(DbContextOptions<ShopDatabase> options) : DbContext(options)
+public sealed class ShopDatabase(DbContextOptions<ShopDatabase> options) : DbContext(options)
 {
     public DbSet<Order> Orders => Set<Order>();
 
@@ -16,7 +16,7 @@ internal sealed class ShopDatabase(DbContextOptions<ShopDatabase> options) : DbC
 public sealed record Order(int Id, int Count);
 
 /// <summary>A record that is not yet known to be in Kafka.</summary>
-internal sealed record OutboxMessage(string Topic, int Key, string Value)
+public sealed record OutboxMessage(string Topic, int Key, string Value)
 {
     public long Id { get; init; }
 }

@@ -13,6 +13,8 @@ internal sealed class RareBugs(bool hasBug = true)
 {
     public const int Rare = 17;
 
+    private bool _commitsByItself;
+
     public void Commit_before_the_dead_letter(SimulatedCluster cluster, Distinct<int> orders) =>
         CheckNothingIsLost(cluster, orders, async (order, send, commit) =>
         {
@@ -45,6 +47,25 @@ internal sealed class RareBugs(bool hasBug = true)
             commit();
         });
 
+    /// <summary>The record is lost only if it is still unsent at the next automatic commit.</summary>
+    public void Missing_await_before_an_auto_commit(SimulatedCluster cluster, Distinct<int> orders)
+    {
+        _commitsByItself = true;
+        Missing_await_for_one_order(cluster, orders);
+    }
+
+    public void Missing_await_of_a_database_call(SimulatedCluster cluster, Distinct<int> orders)
+    {
+        var saved = new SortedSet<int>();
+        Run(cluster, orders, async (order, _, commit) =>
+        {
+            var saving = FakeCall.RunAsync("database", $"saved order {order}", () => saved.Add(order));
+            await (order == Rare && hasBug ? Task.CompletedTask : saving);
+            commit();
+        });
+        Assert.Equal(orders, saved);
+    }
+
     /// <summary>One order is paid and marked as paid in two transactions of the database.</summary>
     public void Two_transactions_for_one_order(SimulatedCluster cluster, Distinct<int> orders)
     {
@@ -68,20 +89,21 @@ internal sealed class RareBugs(bool hasBug = true)
         Assert.Equal(orders, payments);
     }
 
-    private static void CheckNothingIsLost(SimulatedCluster cluster, Distinct<int> orders, Handler handle)
+    private void CheckNothingIsLost(SimulatedCluster cluster, Distinct<int> orders, Handler handle)
     {
         Run(cluster, orders, handle);
         var answers = cluster.ReadAll<Null, int>("bills").Union(cluster.ReadAll<Null, int>("rejected"));
         Assert.Equal(orders, answers.Order());
     }
 
-    private static void Run(SimulatedCluster cluster, Distinct<int> orders, Handler handle)
+    private void Run(SimulatedCluster cluster, Distinct<int> orders, Handler handle)
     {
         cluster.Run("billing", async host =>
         {
             using var consumer = host.Consumer<Ignore, int>(new ConsumerConfig
             {
-                GroupId = "billing", AutoOffsetReset = AutoOffsetReset.Earliest, EnableAutoCommit = false,
+                GroupId = "billing", AutoOffsetReset = AutoOffsetReset.Earliest,
+                EnableAutoCommit = _commitsByItself, EnableAutoOffsetStore = false,
             });
             using var producer = host.Producer<Null, int>([]);
             consumer.Subscribe("orders");
@@ -90,7 +112,7 @@ internal sealed class RareBugs(bool hasBug = true)
                 await handle(
                     order,
                     topic => producer.ProduceAsync(topic, new() { Value = order }),
-                    () => consumer.Commit(record));
+                    _commitsByItself ? () => consumer.StoreOffset(record) : () => consumer.Commit(record));
             }
         }).RestartsAfter<KafkaException>();
         cluster.Produce("orders", orders);

@@ -24,6 +24,8 @@ public sealed class ServiceBugTests(ITestOutputHelper output)
         { nameof(RareBugs.Commit_before_the_dead_letter), ClusterFaults.All },
         { nameof(RareBugs.Commit_first_for_one_order), ClusterFaults.All },
         { nameof(RareBugs.Missing_await_for_one_order), ClusterFaults.All },
+        { nameof(RareBugs.Missing_await_before_an_auto_commit), ClusterFaults.All },
+        { nameof(RareBugs.Missing_await_of_a_database_call), ClusterFaults.All },
         { nameof(RareBugs.Two_transactions_for_one_order), ClusterFaults.All },
     };
 

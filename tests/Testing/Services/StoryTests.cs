@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using Confluent.Kafka;
 using Testbed.Testing.Simulation;
@@ -54,6 +55,31 @@ public sealed class StoryTests
             cluster.RunUntilQuiet();
             Assert.Equal(3, saves);
         })));
+
+    [Theory]
+    [InlineData(true, "the test failed; no service had read in-0 offset 0, in-0 offset 1")]
+    [InlineData(false, "the test failed; 2 inputs had not been stored yet, for which RunUntilQuiet waits")]
+    public void Inputs_that_reached_no_service_are_named(bool waits, string ending) => Assert.Equal(
+        ending,
+        StoryOf(LambdaSearch.Fails(new ScenarioSettings { MaxTest = 1 }, cluster =>
+        {
+            cluster.Produce("in", [1, 2]);
+            if (waits)
+            {
+                cluster.RunUntilQuiet();
+            }
+            Assert.Fail();
+        }))[^1]);
+
+    [Fact]
+    public void A_test_that_has_not_waited_for_a_slow_timer_is_told_so() => Assert.Contains(
+        "passes if RunUntilQuiet waits longer",
+        LambdaSearch.Fails(new ScenarioSettings { MaxTest = 1 }, static cluster =>
+        {
+            var relay = cluster.Run("relay", static host => host.Sleep(TimeSpan.FromMinutes(4)));
+            cluster.RunUntilQuiet();
+            Assert.False(relay.IsRunning);
+        }));
 
     private static string[] StoryOf(string message) =>
     [

@@ -47,10 +47,14 @@ internal sealed class CallEffects : IMessageWatcher
         {
             case CallEffect.Kill:
                 Kill(node, process, fault.ForMs);
+                process.GiveWay();
                 break;
             case CallEffect.Hang:
-                process.WaitUntil(static () => false, fault.ForMs);
-                Kill(node, process, DownAfterHangMs);
+                // A record or a request is only queued, so its sender goes on unless it awaits the result.
+                After(fault.ForMs, () => Kill(node, process, DownAfterHangMs));
+                call.IsStuck = true;
+                process.WaitUntil(
+                    () => call.Kind is ServiceCallKind.Produce or ServiceCallKind.Http && !fault.IsAfter);
                 break;
             case CallEffect.Freeze:
                 node.Pause(World.Now.PlusMs(fault.ForMs));
@@ -116,6 +120,10 @@ internal sealed class CallEffects : IMessageWatcher
 
     private void Kill(SimNode node, ServiceProcess process, long downMs)
     {
+        if (!process.IsAlive)
+        {
+            return;
+        }
         World.Crash(node.Id, CrashKind.Process);
         After(downMs, () =>
         {
@@ -124,7 +132,6 @@ internal sealed class CallEffects : IMessageWatcher
                 World.Restart(node.Id);
             }
         });
-        process.GiveWay();
     }
 
     /// <summary>The end of the plan's duration heals all links, so a longer cut is then renewed.</summary>

@@ -54,6 +54,12 @@ internal sealed class ServiceCall(ServiceHost host, ServiceCallKind kind, string
     /// <summary>True once the network has lost a broker's response to the call.</summary>
     public bool NeedsRetry { get; set; }
 
+    /// <summary>True if the call before it had not ended when it began.</summary>
+    public bool Overlaps { get; set; }
+
+    /// <summary>True if the call must have no further effect, because its process will be killed.</summary>
+    public bool IsStuck { get; set; }
+
     /// <summary>The time by which an HTTP call must be delayed.</summary>
     public long DelayMs { get; set; }
 

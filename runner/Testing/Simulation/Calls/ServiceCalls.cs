@@ -49,7 +49,8 @@ internal sealed class ServiceCalls(ServiceHost host)
         // A wait or an overlap between two calls reveals a branch even in code that is not rewritten.
         var hasWaited = call.Kind is not (ServiceCallKind.Consume or ServiceCallKind.HttpServe)
             && call.BeganAt.MsSince(_previousAt) > 0;
-        var pace = (hasWaited ? 1 : 0) + (_unended is null ? 0 : 2);
+        call.Overlaps = _unended is not null;
+        var pace = (hasWaited ? 1 : 0) + (call.Overlaps ? 2 : 0);
         _unended = call.Kind == ServiceCallKind.NextConsume ? null : call;
         call.Situation = _previous = _previous.Then(call, pace);
         call.Branches = [.. host.Process.Branches];

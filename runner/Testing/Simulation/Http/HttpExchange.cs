@@ -52,6 +52,10 @@ internal sealed class HttpExchange(ServiceHost host, HttpRequestMessage request,
         WireResponse head;
         try
         {
+            if (call.IsStuck)
+            {
+                await Task.Delay(Timeout.Infinite, cancellation);
+            }
             head = await Transfer(wire, site, call, cancellation);
         }
         catch (Exception error) when (error is HttpRequestException or OperationCanceledException)

@@ -17,6 +17,8 @@ internal sealed record AssemblyFile(
 
     public string Hash => field ??= Convert.ToHexString(XxHash3.Hash(File.ReadAllBytes(Path)));
 
+    public bool IsTestCode => References.Contains(RewriteScope.PackageName);
+
     /// <summary>Returns null if the file is missing or is no assembly.</summary>
     public static AssemblyFile? At(string? path) => File.Exists(path) ? Known.GetOrAdd(path, Read) : null;
 

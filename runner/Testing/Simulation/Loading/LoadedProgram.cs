@@ -1,6 +1,5 @@
 using System;
 using System.IO;
-using System.Linq;
 using System.Reflection;
 
 namespace Testbed.Testing.Simulation;
@@ -34,7 +33,7 @@ internal sealed record LoadedProgram(ProgramContext Context, Assembly Entry, str
             throw new InvalidOperationException(
                 $"{name} has no Main method. Name the project that you would start with `dotnet run`.");
         }
-        return file.References.Contains(RewriteScope.PackageName)
+        return file.IsTestCode
             ? throw new InvalidOperationException($"{name} is a test project. Give RunProgram a type of the "
                 + "service's project; any public one will do.")
             : new LoadedProgram(context, context.Load(name), context.Build.ContentOf(name));

@@ -21,7 +21,7 @@ internal static class ProgramUse
     {
         var folder = Path.GetDirectoryName(test.ReflectedType!.Assembly.Location) ?? "";
         using var resolver = new CecilResolver(name => AssemblyFile.At(Path.Combine(folder, $"{name}.dll"))
-            is { } file && file.References.Contains(RewriteScope.PackageName) ? file.Path : null);
+            is { IsTestCode: true } file ? file.Path : null);
         var constructors = test.ReflectedType.GetConstructors();
         var fixtures = constructors.SelectMany(static one => one.GetParameters())
             .SelectMany(static one => one.ParameterType.GetConstructors());

@@ -8,6 +8,10 @@ namespace Testbed.Testing.Simulation;
 /// <summary>The console of one start. Its lines go to the service's output and to the timeline.</summary>
 internal sealed class ProgramConsole(ProgramProcess process)
 {
+    private const string Frames = "at *(*|--- End of *";
+    private const string Banner =
+        "*Press Ctrl+C to shut down.|* Hosting environment: *|* Content root path: *";
+
     private readonly StringBuilder _unfinished = new();
 
     public TextWriter Out { get; set; } = new Lines();
@@ -30,9 +34,12 @@ internal sealed class ProgramConsole(ProgramProcess process)
             ProgramRun.Of(process.Host.Run).OutputOf(process.Host.Name).AddRange(lines);
 
             // A logger writes an entry of several lines at once. The timeline gets it without stack frames.
-            process.Host.Log(string.Join(' ', lines.Select(static line => line.Trim())
-                .Where(
-                    static (line, index) => index == 0 || !ShimTable.Matches("at *(*|--- End of *", line))));
+            var entry = string.Join(' ', lines.Select(static line => line.Trim())
+                .Where(static (line, index) => index == 0 || !ShimTable.Matches(Frames, line)));
+            if (!ShimTable.Matches(Banner, entry))
+            {
+                process.Host.Log(entry);
+            }
         }
         _unfinished.Append(text[(end + 1)..]);
     }

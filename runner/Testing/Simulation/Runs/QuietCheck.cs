@@ -6,7 +6,7 @@ using Testbed.Foundation;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>Decides whether the cluster and the services have finished all their work.</summary>
-internal sealed class QuietCheck(ScenarioRun run, TestMachine machine, TimeSpan quietFor)
+internal sealed class QuietCheck(ScenarioRun run, TimeSpan quietFor)
 {
     /// <summary>How long the signs of <see cref="CallWork"/> count after all other work has ended.</summary>
     public const long DoubtMs = 120_000;
@@ -41,9 +41,9 @@ internal sealed class QuietCheck(ScenarioRun run, TestMachine machine, TimeSpan 
         {
             return "the faults have not ended";
         }
-        if (machine.UnstoredCount > 0)
+        if (run.Journal.UnstoredCount > 0)
         {
-            return $"{machine.UnstoredCount} inputs are not stored";
+            return $"{run.Journal.UnstoredCount} inputs are not stored";
         }
         if (run.Services.FirstOrDefault(static service => service.IsAwaited) is { } down)
         {

@@ -74,6 +74,9 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
     /// <summary>The time that this takes is part of the test's set-up, and starts no service.</summary>
     public bool IsCreatingTopic { get; set; }
 
+    /// <summary>Time that passes after each RunUntilQuiet, to learn whether it ended too early.</summary>
+    public TimeSpan ExtraQuiet { get; set; }
+
     public bool RunsPrograms { get; set; }
 
     /// <summary>The exception of the test or of a service that failed the run, if any.</summary>

@@ -35,9 +35,6 @@ internal sealed class TestMachine
 
     public ServiceHost Host => _host;
 
-    /// <summary>The number of inputs that are not stored yet.</summary>
-    public int UnstoredCount { get; private set; }
-
     public T Call<T>(Func<ServiceHost, Task<T>> code)
     {
         Task<T>? task = null;
@@ -81,7 +78,7 @@ internal sealed class TestMachine
         {
             CreateTopic(topic, 1, null);
         }
-        UnstoredCount += messages.Count;
+        _run.Journal.UnstoredCount += messages.Count;
         var (earlier, done) = (_feeds.GetValueOrDefault(topic), new TaskCompletionSource());
         _feeds[topic] = done.Task;
         _host.Process.Spawn(() =>
@@ -103,13 +100,31 @@ internal sealed class TestMachine
         for (var index = 0; index < _run.PartitionCount(topic); index++)
         {
             consumer.Assign(new TopicPartitionOffset(topic, index, Offset.Beginning));
-            while (consumer.Consume(LookupTimeout) is var record && record is not { IsPartitionEOF: true })
+            while (Next(consumer) is var record && record is not { IsPartitionEOF: true })
             {
                 records.Add(record ?? throw new TimeoutException($"{topic}-{index} cannot be read."));
             }
         }
         return Task.FromResult(records);
     });
+
+    private static ConsumeResult<TKey, TValue>? Next<TKey, TValue>(IConsumer<TKey, TValue> consumer)
+    {
+        try
+        {
+            return consumer.Consume(LookupTimeout);
+        }
+        catch (ConsumeException error) when (error.InnerException is { } cause)
+        {
+            var (part, type) = error.Error.Code == ErrorCode.Local_KeyDeserialization
+                ? ("key", typeof(TKey))
+                : ("value", typeof(TValue));
+            var words =
+                $"The {part} at {error.ConsumerRecord.TopicPartitionOffset} is no {type.Name}. Read it as "
+                + $"the type that was written, or as Ignore. {cause.Message}";
+            throw new ConsumeException(error.ConsumerRecord, new Error(error.Error.Code, words), cause);
+        }
+    }
 
     /// <summary>A broker may still be starting or be hit by a fault.</summary>
     private static bool IsPassing(KafkaException error) =>
@@ -137,9 +152,13 @@ internal sealed class TestMachine
         {
             var left = TimeSpan.FromMilliseconds(atMs) - _host.Time.GetElapsedTime(start);
             _host.Sleep(left > TimeSpan.Zero ? left : TimeSpan.Zero);
-            producer.Produce(topic, message, report => UnstoredCount -= report.Error.IsError
-                ? throw new InvalidOperationException($"{topic} refused an input: {report.Error.Reason}")
-                : 1);
+            producer.Produce(topic, message, report =>
+            {
+                _run.Journal.UnstoredCount--;
+                _run.Journal.Inputs.Add(report.Error.IsError
+                    ? throw new InvalidOperationException($"{topic} refused an input: {report.Error.Reason}")
+                    : ToldRecord.PlaceOf(new(topic, report.Partition), report.Offset));
+            });
         }
         producer.Flush();
     }

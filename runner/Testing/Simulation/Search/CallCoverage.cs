@@ -79,9 +79,15 @@ internal sealed class CallCoverage(ClusterFaults allowed)
 
     public double InterestOf(CallSighting seen, CallSide side, CallEffect effect)
     {
-        var point = side != CallSide.AfterPrevious ? seen.Point
-            : effect == CallEffect.Kill ? seen.Previous : null;
-        var (weight, best) = (point?.WeightOf(effect, side != CallSide.Before, allowed) ?? 0, 0.0);
+        var point = side switch
+        {
+            CallSide.AfterPrevious => effect == CallEffect.Kill ? seen.Previous : null,
+            CallSide.BeforePrevious =>
+                effect == CallEffect.Hang && seen.Point.Overlaps ? seen.Previous : null,
+            _ => seen.Point,
+        };
+        var isAfter = side is CallSide.After or CallSide.AfterPrevious;
+        var (weight, best) = (point?.WeightOf(effect, isAfter, allowed) ?? 0, 0.0);
         foreach (var trait in weight > 0 ? seen.Traits : [])
         {
             best = Math.Max(best, trait.InterestOf(side, effect, point!.WearOf(effect), _runCount));

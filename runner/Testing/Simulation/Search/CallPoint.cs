@@ -28,6 +28,7 @@ internal sealed class CallPoint
         var group = call.Host.Calls.Consumers.Find(static one => one.HasJoined)?.Group;
         (_node, _kind, _target, _nth) = (call.Node, call.Kind, call.Target, call.Nth);
         (_mayLoseResponse, _hasGroup) = (call.MayLoseResponse, group is not null);
+        Overlaps = call.Overlaps;
         SessionMs = group?.SessionTimeoutMs ?? DefaultSessionMs;
         _heartbeatMs = group?.HeartbeatIntervalMs ?? 0;
         SharesGroup = run.Services.Any(other => other.Host is { } host && host != call.Host
@@ -41,6 +42,9 @@ internal sealed class CallPoint
 
     public long SessionMs { get; }
 
+    /// <inheritdoc cref="ServiceCall.Overlaps"/>
+    public bool Overlaps { get; }
+
     /// <summary>Whether another instance can take over the service's partitions.</summary>
     public bool SharesGroup { get; }
 
@@ -48,12 +52,15 @@ internal sealed class CallPoint
     public double WeightOf(CallEffect effect, bool isAfter, ClusterFaults allowed)
     {
         var isSending = !isAfter && _kind is not (ServiceCallKind.NextConsume or ServiceCallKind.StoreOffset);
+        var isWriting =
+            !isAfter && _kind is ServiceCallKind.Produce or ServiceCallKind.Http or ServiceCallKind.Fake;
         var isInput = _kind is ServiceCallKind.Consume or ServiceCallKind.HttpServe;
         var (group, weight) = effect switch
         {
-            CallEffect.Kill => (ClusterFaults.Services, 8),
-            CallEffect.Hang => (ClusterFaults.Services, 3),
-            CallEffect.Freeze => (ClusterFaults.Services, SharesGroup ? 2 : 1),
+            // Before a write, a hang finds most of what a kill finds, and also a missing await.
+            CallEffect.Kill => (ClusterFaults.Services, isWriting ? 3 : 8),
+            CallEffect.Hang => (ClusterFaults.Services, isWriting ? 8 : 3),
+            CallEffect.Freeze => (ClusterFaults.Services, SharesGroup ? 4 : 1),
             CallEffect.Rebalance => (ClusterFaults.Services, _hasGroup ? 2 : 0),
             CallEffect.CutOff => (ClusterFaults.Network, isSending ? 2 : SharesGroup ? 1 : 0),
             CallEffect.LoseResponse => (ClusterFaults.Network, _mayLoseResponse ? 6 : 0),

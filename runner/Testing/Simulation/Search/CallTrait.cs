@@ -9,7 +9,7 @@ namespace Testbed.Testing.Simulation;
 /// <param name="frequency">How often the trait was seen.</param>
 internal sealed class CallTrait(double weight, TraitFrequency frequency)
 {
-    private const int SideCount = 3;
+    private const int SideCount = 4;
     private const double DisturbedShare = 0.25;    // a trait seen only after faults is mostly their echo
 
     private readonly int[] _tries = new int[CallPoint.Effects.Count * SideCount];
@@ -64,8 +64,8 @@ internal sealed record CallSighting(
     public AtCall Try(CallSide side, CallEffect effect, Prng random)
     {
         Array.ForEach(Traits, trait => trait.OnTried(side, effect));
-        return (side == CallSide.AfterPrevious ? Previous! : Point)
-            .Draw(effect, side != CallSide.Before, random);
+        return (side is CallSide.Before or CallSide.After ? Point : Previous!)
+            .Draw(effect, side is CallSide.After or CallSide.AfterPrevious, random);
     }
 }
 
@@ -77,4 +77,7 @@ internal enum CallSide
 
     /// <summary>Before the code that led to the call. Only a repetition of the run can aim there.</summary>
     AfterPrevious,
+
+    /// <summary>Before a call that the service did not wait for. This too needs a repetition.</summary>
+    BeforePrevious,
 }

@@ -14,6 +14,8 @@ internal sealed class ScenarioSearch(ClusterScenario scenario)
     /// <summary>The runs after the first that are repeated, counted from 0.</summary>
     private static readonly int[] Repeated = [5, 19];
 
+    private static readonly TimeSpan ExtraQuiet = TimeSpan.FromMinutes(5);
+
     private readonly ScenarioSettings _settings = scenario.Settings;
     private readonly List<string> _warnings =
     [
@@ -130,6 +132,13 @@ internal sealed class ScenarioSearch(ClusterScenario scenario)
                 ? null
                 : $"A second run of this plan ended differently. {Repetition.Advice}");
             _warnings.AddRange(warning is null ? [] : [warning]);
+            if (warning is null && failed.Run.World.Violation!.Promise.Id == ScenarioPromises.TestPasses
+                && Trial.Of(scenario, failed.Case, static run => run.ExtraQuiet = ExtraQuiet).Key is null)
+            {
+                headline =
+                    "This run passes if RunUntilQuiet waits longer. If a service works on a slow timer, "
+                    + $"give RunUntilQuiet a time above its period.\n\n{headline}";
+            }
         }
         var report = new FailureReport(scenario, failed);
         return new ClusterPropertyException(report.Write(headline, _warnings), failed.Run.Error);

@@ -64,6 +64,17 @@ internal static class ConsoleShims
         };
     }
 
+    /// <summary>
+    /// The console logger's queue would lose the lines just before a kill, which matter most.
+    /// </summary>
+    [Intercepts("Microsoft.Extensions.Logging.Console.ConsoleLoggerProcessor::EnqueueMessage")]
+    public static object? LogAtOnce(MethodBase method, object? self, object?[] arguments)
+    {
+        var write =
+            method.DeclaringType!.GetMethod("WriteMessage", BindingFlags.Instance | BindingFlags.NonPublic);
+        return Probes.Proceed(write ?? method, self, arguments);
+    }
+
     private sealed class OutputStream : MemoryStream
     {
         private readonly Decoder _decoder = Encoding.UTF8.GetDecoder();

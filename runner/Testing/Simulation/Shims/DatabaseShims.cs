@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.CompilerServices;
 
 namespace Testbed.Testing.Simulation;
 
@@ -9,6 +10,9 @@ namespace Testbed.Testing.Simulation;
 internal static class DatabaseShims
 {
     private const string Uri = "file:";
+    private const string UseFile = "Use a file: UseSqlite($\"Data Source={cluster.Folder}/test.db\").";
+
+    private static readonly ConditionalWeakTable<object, ProgramProcess> Openers = [];
 
     /// <summary>A named database in memory would be shared by all runs of the test's process.</summary>
     [FiltersArgument("filename", "SQLitePCL.raw::sqlite3_open*")]
@@ -30,6 +34,37 @@ internal static class DatabaseShims
     {
         ProgramProcess.Current.Files.CloseAtEnd((IDisposable)resource);
         return resource;
+    }
+
+    [FiltersResult("SQLitePCL.sqlite3::.ctor")]
+    public static object NoteOpener(object connection)
+    {
+        Openers.Add(connection, ProgramProcess.Current);
+        return connection;
+    }
+
+    [FiltersArgument("db", "SQLitePCL.raw::sqlite3_prepare*")]
+    public static object RefuseSharing(object connection)
+    {
+        if (ProgramProcess.Current is { Entry: not null, IsLive: true } user
+            && Openers.TryGetValue(connection, out var opener) && opener != user)
+        {
+            Refusals.Fail(
+                $"used a SQLite connection that it has not opened, which no crash could close. {UseFile}");
+        }
+        return connection;
+    }
+
+    /// <summary>A program may want a database in its memory. A test wants a stand-in for a server.</summary>
+    [Precedes("Microsoft.EntityFrameworkCore.InMemoryDbContextOptionsExtensions::UseInMemoryDatabase")]
+    public static void RefuseMemory(string member, string site)
+    {
+        if (ProgramProcess.Current is { Entry: not null } user
+            && ProgramRun.Of(user.Host.Run).Tests!.Build.Find(site.Split(' ')[^1]) is { IsTestCode: true })
+        {
+            Refusals.Fail(
+                $"got UseInMemoryDatabase from the test, and would lose its rows in a crash. {UseFile}");
+        }
     }
 
     /// <summary>The rollback after a crash must not call the dead program.</summary>

@@ -47,11 +47,14 @@ internal static class Refusals
         return method;
     }
 
+    [DoesNotReturn]
+    public static void Refuse(string member, string site, string alternative) =>
+        Fail($"called {member} from {site}, which the simulator cannot control. {alternative}");
+
     /// <summary>The run fails even if the program catches the exception.</summary>
     [DoesNotReturn]
-    public static void Refuse(string member, string site, string alternative)
+    public static void Fail(string words)
     {
-        var words = $"called {member} from {site}, which the simulator cannot control. {alternative}";
         ServiceProcess.Current?.OnEscape(words);
         Fiber.Current?.Process.GiveWay();
         throw new NotSupportedException($"The program {words}");

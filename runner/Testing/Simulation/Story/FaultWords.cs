@@ -13,9 +13,16 @@ internal static class FaultWords
     public static string Of(AtCall fault, string name, string call)
     {
         var (time, side) = (Time(fault.ForMs), fault.IsAfter ? "just after" : "just before");
+        side = fault is { Call: ServiceCallKind.HttpServe, IsAfter: true }
+            ? "before its response left, after"
+            : side;
         return fault.Effect switch
         {
             CallEffect.Kill => $"{name} was killed {side} it {call}",
+            CallEffect.Hang when fault.Call == ServiceCallKind.Produce =>
+                $"the record got stuck in the producer's queue when {name} {call}",
+            CallEffect.Hang when fault is { Call: ServiceCallKind.Http, IsAfter: false } =>
+                $"the request got stuck when {name} {call}",
             CallEffect.Hang => $"a thread of {name} got stuck {side} it {call}",
             CallEffect.Freeze => $"{name} froze for {time} {side} it {call}",
             CallEffect.Rebalance => $"another member joined the group for {time}, {side} {name} {call}",

@@ -28,6 +28,14 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
 
     public IReadOnlyList<JournalEntry> Entries => _entries;
 
+    /// <summary>The places of the stored inputs of the test.</summary>
+    public List<string> Inputs { get; } = [];
+
+    /// <summary>The number of inputs that are not stored yet.</summary>
+    public int UnstoredCount { get; set; }
+
+    public IEnumerable<string> UnreadInputs => Inputs.Except(_read.Select(static one => one.Place));
+
     public RunTally Tally { get; } = new();
 
     AppendEvents IOracle.Reads => AppendEvents.None;
@@ -65,6 +73,7 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
         var how = (call.NeedsRetry ? " on its client's retry" : "")
             + (tookMs < NearMs ? "" : $", after {CallWords.Time(tookMs)}");
         call.Entry?.Result = (result is "" && how is not "" ? "done" : result) + how;
+        call.Entry?.AnsweredAt = call.Kind == ServiceCallKind.Http ? Now : null;
     }
 
     /// <summary>Returns true if the group has read the record before.</summary>

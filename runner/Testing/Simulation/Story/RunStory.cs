@@ -30,6 +30,12 @@ internal sealed class RunStory
         {
             Rank(Enumerable.Reverse(_all).DistinctBy(static one => one.Text).Take(LinesMax), CallsMax);
         }
+
+        // The failure may come from any record that was read twice, and not only from the interrupted one.
+        var reads = _all.Where(static one => one.Kind == EntryKind.Read)
+            .GroupBy(static one => one.Cause?.Place)
+            .Where(static same => same.Skip(1).Any());
+        Rank(reads.SelectMany(static same => same.Take(2)), CallsMax);
         var told = _ranks.OrderBy(static one => one.Value).ThenByDescending(static one => one.Key.Time.Ticks)
             .Take(Math.Max(LinesMax, turns.Count))
             .Select(static one => one.Key)
@@ -37,6 +43,7 @@ internal sealed class RunStory
         var ending = run.World.Violation is null ? "the run ended" : "the test failed";
         ending +=
             _unread.Count > 0 ? $"; no service had read {CallWords.List(_unread.Distinct())} again" : "";
+        ending += run.World.Violation?.Promise.Id == ScenarioPromises.TestPasses ? Missed(run.Journal) : "";
         Lines = [.. _all.Where(told.Contains), new JournalEntry(run.World.Now, -1, EntryKind.End, ending)];
         Turn = turns.FirstOrDefault() ?? Lines[Math.Max(Lines.Count - 2, 0)];
     }
@@ -56,6 +63,17 @@ internal sealed class RunStory
             .Select(entry => entry.Line with { IsInStory = story.Lines.Contains(entry) });
         return new ToldRun(new(names), [.. lines], story.Turn.Number);
     }
+
+    /// <summary>Tells of the inputs that have reached no service.</summary>
+    private static string Missed(RunJournal journal) => journal.UnreadInputs.ToList() switch
+    {
+        _ when journal.UnstoredCount > 0 =>
+            $"; {CallWords.Count(journal.UnstoredCount, "input")} had not been "
+            + "stored yet, for which RunUntilQuiet waits",
+        [] => "",
+        var places => $"; no service had read {CallWords.List(places.Take(CallsMax))}"
+            + (places.Count > CallsMax ? $" and {places.Count - CallsMax} more" : ""),
+    };
 
     private static bool IsWork(JournalEntry entry) => entry.Kind is EntryKind.Read or EntryKind.Call;
 
@@ -97,8 +115,21 @@ internal sealed class RunStory
             Rank(own.SkipWhile(one => one != restart).Where(IsWork).Take(2), 2);
             _unread.AddRange(read is null ? [] : [read.Cause!.Place]);
         }
+        TellCallers(turn, later);
 
         bool IsOwn(JournalEntry entry) => entry.Node == turn.Node || !isOfService;
+    }
+
+    /// <summary>Tells the requests of other machines that the turn has met, and their next tries.</summary>
+    private void TellCallers(JournalEntry turn, List<JournalEntry> later)
+    {
+        var met = _all.Where(
+            one => one.Node != turn.Node && one.Number < turn.Number && one.AnsweredAt >= turn.Time);
+        foreach (var call in met.TakeLast(EndsMax))
+        {
+            var read = _all.Find(one => one.Kind == EntryKind.Read && ReferenceEquals(one.Cause, call.Cause));
+            Rank([call, later.FindLast(one => one.Action == call.Action), read], 1);
+        }
     }
 
     /// <summary>Gives the first entry this rank, and each further one the next.</summary>

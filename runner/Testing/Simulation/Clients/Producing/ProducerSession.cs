@@ -46,6 +46,9 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
 
     public ProducerTransactions Transactions { get; }
 
+    /// <summary>A fault keeps the records of these topics in the queue, until the process dies.</summary>
+    public HashSet<string> StuckTopics { get; } = [];
+
     private HandlerQueue Handlers => Link.Handlers;
 
     /// <summary>Queues a record. Returns the error if librdkafka would refuse it at once.</summary>
@@ -59,6 +62,7 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
         var refusal = Transactions.Refusal
             ?? (sizeBytes > Settings.Sending.RequestBytesMax ? Errors.Of(ErrorCode.MsgSizeTooLarge)
                 : isFull ? Errors.Of(ErrorCode.Local_QueueFull)
+                : StuckTopics.Contains(record.Topic) ? null
                 : Router.Route(outgoing));
         if (refusal is null)
         {

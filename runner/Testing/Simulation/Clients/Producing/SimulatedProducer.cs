@@ -156,6 +156,10 @@ internal sealed class SimulatedProducer<TKey, TValue>(
         };
         headers.ToList().ForEach(one => copy.Headers?.Add(one.Key, one.GetValueBytes()));
         var call = Link.Host.BeginProduce(to.Topic, message, key, value);
+        if (call.IsStuck)
+        {
+            session.StuckTopics.Add(topic);
+        }
         var outgoing = new OutgoingRecord(record, Link.Shard.Now, (result, error) =>
         {
             call.EndProduce(result, error);
