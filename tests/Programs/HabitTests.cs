@@ -49,6 +49,10 @@ public sealed class HabitTests
         Assert.Equal("app committed to its database (insert into calls)", commit.Text);
     }
 
+    [Fact]
+    public void Commands_of_SQLite_overlap_as_those_of_a_server() =>
+        Assert.Equal(["True"], HabitRun.Output(HabitRun.Of("Races.CheckThenInsert")));
+
     [ClusterProperty(MaxTest = 1)]
     public void Each_instance_has_a_folder_that_the_test_can_fill_and_read(SimulatedCluster cluster)
     {

@@ -58,6 +58,9 @@ public sealed class ClusterScenario
 
     internal string AssemblyPath => ProgramContext.PathOf(_type.Assembly);
 
+    internal bool UsesXunit => _method.Module.Assembly.GetReferencedAssemblies()
+        .Any(static one => one.Name is "Testbed.Testing.Xunit" or "Testbed.Testing.Xunit3");
+
     internal ScenarioInputs Inputs =>
         new(_method, [.. Settings.Arbitrary.Select(type => _context?.Translate(type) ?? type)]);
 

@@ -38,6 +38,12 @@ public static class Chances
         return new SqliteCommand(Query, connection).ExecuteScalar();
     }
 
+    public static object FileTimes()
+    {
+        File.WriteAllText("dated", "");
+        return (File.GetCreationTime("dated").Ticks, new FileInfo("dated").LastWriteTimeUtc.Ticks);
+    }
+
     public static object OrderOfObjects() => string.Join(' ', new ConcurrentDictionary<object, int>(
         Enumerable.Range(0, 20).ToDictionary(_ => new object(), _ => Random.Shared.Next())).Values);
 

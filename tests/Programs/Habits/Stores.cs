@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.IO.Compression;
 using System.Linq;
 using Microsoft.Data.Sqlite;
 
@@ -21,6 +22,15 @@ public static class Stores
     {
         new FileInfo($"{Guid.NewGuid()}-shipped.txt").Create().Dispose();
         return new DirectoryInfo(".").EnumerateFiles("*shipped.txt").Count(file => file.Exists) - 1;
+    }
+
+    public static int Archive()
+    {
+        Directory.CreateDirectory("packed");
+        Append($"packed/{Guid.NewGuid()}");
+        File.Delete("packed.zip");
+        ZipFile.CreateFromDirectory("packed", "packed.zip");
+        return ZipFile.OpenRead("packed.zip").Entries.Count;
     }
 
     public static long LockedFile()

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 using Testbed.Testing.Simulation;
@@ -37,9 +38,9 @@ public sealed class LifetimeTests
                 done.Add(record.Message.Value);
             }
         });
-        cluster.Produce("in", [1, 2]);
+        cluster.Produce("in", Enumerable.Range(1, 40));    // these take more than ten minutes
         cluster.RunUntilQuiet();
-        Assert.Equal([1, 2], done);
+        Assert.Equal(Enumerable.Range(1, 40), done);
     });
 
     [Fact]

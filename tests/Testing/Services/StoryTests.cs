@@ -81,6 +81,15 @@ public sealed class StoryTests
             Assert.False(relay.IsRunning);
         }));
 
+    [Fact]
+    public void State_that_outlives_a_run_is_not_blamed_on_the_service()
+    {
+        var runs = 0;
+        Assert.Contains(
+            "Run 1 passed, but its repetition failed. Look for static state",
+            LambdaSearch.Fails(new ScenarioSettings(), _ => Assert.Equal(1, ++runs)));
+    }
+
     private static string[] StoryOf(string message) =>
     [
         .. message.Split("What happened:\n")[1].Split("\n\n")[0].Split('\n')

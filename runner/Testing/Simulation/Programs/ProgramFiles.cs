@@ -60,8 +60,10 @@ internal sealed class ProgramFiles
         }
         var full = Path.GetFullPath(path, WorkingDirectory);
         var twin = Twin(full);
+        var now = _run.FileTimes[(twin, IsCreation: false)] = _process.Host.Time.GetUtcNow().UtcDateTime;
         if (!Path.Exists(twin))
         {
+            _run.FileTimes[(twin, IsCreation: true)] = now;
             if (Directory.Exists(Path.GetDirectoryName(full)))
             {
                 Directory.CreateDirectory(Directory.Exists(full) ? twin : Path.GetDirectoryName(twin)!);

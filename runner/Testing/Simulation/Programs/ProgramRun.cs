@@ -19,6 +19,9 @@ internal sealed class ProgramRun : IDisposable
     /// <summary>The twins of real files. If such a twin is missing, the program has deleted it.</summary>
     public HashSet<string> Copied { get; } = [];
 
+    /// <summary>The virtual times of the written files.</summary>
+    public Dictionary<(string Path, bool IsCreation), DateTime> FileTimes { get; } = [];
+
     public static ProgramRun Of(ScenarioRun run) => run.Part(static () => new ProgramRun());
 
     /// <summary>Creates a real folder that lasts until the run ends.</summary>

@@ -22,6 +22,9 @@ internal sealed class CallRewriter(MethodEditor editor, Instruction call)
 
     private bool HasSelf => _called.HasThis && _called.Name != ".ctor";
 
+    private bool IsBaseCall => HasSelf && call.OpCode == OpCodes.Call && !_called.DeclaringType.IsValueType
+        && _called.Resolve() is { IsVirtual: true, IsFinal: false };
+
     private TypeReference Result => _called.Name == ".ctor"
         ? _called.DeclaringType
         : Signatures.Close(_called.ReturnType, _called);
@@ -65,8 +68,7 @@ internal sealed class CallRewriter(MethodEditor editor, Instruction call)
     private List<Instruction>? Replacement()
     {
         var shim = ShimTable.Replacement(_called, IsNew ? "New" : _called.Name);
-        if (HasSelf && call.OpCode == OpCodes.Call && !_called.DeclaringType.IsValueType
-            && (shim is null || _called.Resolve() is { IsVirtual: true, IsFinal: false }))
+        if (shim is null ? call.OpCode == OpCodes.Call : IsBaseCall)
         {
             shim = ShimTable.Replacement(_called, $"Base{_called.Name}");
         }
@@ -126,6 +128,7 @@ internal sealed class CallRewriter(MethodEditor editor, Instruction call)
     private List<Instruction>? Interception()
     {
         if (Hooks<InterceptsAttribute>().FirstOrDefault().Method is not { } shim || IsBaseConstructor
+            || IsBaseCall
             || !_called.Parameters.All(static one => CanBox(one.ParameterType)))
         {
             return null;

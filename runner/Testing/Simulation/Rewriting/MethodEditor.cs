@@ -17,10 +17,15 @@ internal sealed class MethodEditor(MethodDefinition method)
     /// <summary>Names the method for messages and for its sequence of random numbers.</summary>
     public string Site
     {
-        get =>
-            field ??= $"{method.DeclaringType.FullName}.{method.Name} in {method.Module.Assembly.Name.Name}";
+        get => field ??= $"{SourceName} in {method.Module.Assembly.Name.Name}";
         init;
     }
+
+    /// <summary>The compiler moves an async method into a type such as "&lt;Run&gt;d__3".</summary>
+    private string SourceName =>
+        method is { Name: "MoveNext", DeclaringType: { Name: ['<', ..] name, DeclaringType: { } owner } }
+            ? $"{owner.FullName}.{name[1..name.LastIndexOf('>')]}"
+            : $"{method.DeclaringType.FullName}.{method.Name}";
 
     public Instruction Call(Type type, string name, params IEnumerable<TypeReference> typeArguments) =>
         Call(ShimTable.Method(type, name), typeArguments)[^1];

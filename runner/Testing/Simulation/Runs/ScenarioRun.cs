@@ -238,7 +238,7 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
         }
         while (reason() is { } words)
         {
-            limit = Instant.Max(limit, FaultsEndAt.PlusMs(PatienceMs));
+            limit = Instant.Max(limit, Instant.Max(FaultsEndAt, Journal.ProgressedAt).PlusMs(PatienceMs));
             if (World.Now >= limit)
             {
                 var late = $"{PatienceMs / 60_000} minutes after the last fault, {words}";

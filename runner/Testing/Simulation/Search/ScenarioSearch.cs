@@ -56,7 +56,12 @@ internal sealed class ScenarioSearch(ClusterScenario scenario)
             // The search observes only the repetition of the first run, which finds all caches filled.
             var cold = number == 0 ? Passed(Trial.Of(scenario, schedule.First), number) : null;
             var (one, aimer) = schedule.Next(number);
-            var tried = Passed(Trial.Of(scenario, one, run => run.Aimed.Aimer = aimer), number);
+            var tried = Trial.Of(scenario, one, run => run.Aimed.Aimer = aimer);
+            if (cold is not null && tried.Key is not null)
+            {
+                throw Failure(tried, $"Run 1 passed, but its repetition failed. {Repetition.Advice}");
+            }
+            Passed(tried, number);
             if (cold is not null)
             {
                 Compare(cold, tried, number);

@@ -1,4 +1,5 @@
 using System;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 
 namespace Testbed.Testing.Simulation;
@@ -56,15 +57,17 @@ internal static class DatabaseShims
     }
 
     /// <summary>A program may want a database in its memory. A test wants a stand-in for a server.</summary>
-    [Precedes("Microsoft.EntityFrameworkCore.InMemoryDbContextOptionsExtensions::UseInMemoryDatabase")]
-    public static void RefuseMemory(string member, string site)
+    [Intercepts("Microsoft.EntityFrameworkCore.InMemoryDbContextOptionsExtensions::UseInMemoryDatabase")]
+    public static object? RefuseMemory(MethodBase method, object? self, object?[] arguments, string site)
     {
         if (ProgramProcess.Current is { Entry: not null } user
+            && !Array.Exists(arguments, static one => one?.GetType().Name == "InMemoryDatabaseRoot")
             && ProgramRun.Of(user.Host.Run).Tests!.Build.Find(site.Split(' ')[^1]) is { IsTestCode: true })
         {
             Refusals.Fail(
                 $"got UseInMemoryDatabase from the test, and would lose its rows in a crash. {UseFile}");
         }
+        return Probes.Proceed(method, self, arguments);
     }
 
     /// <summary>The rollback after a crash must not call the dead program.</summary>

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Diagnostics.CodeAnalysis;
 using System.IO;
 using System.Linq;
@@ -10,6 +11,7 @@ namespace Testbed.Testing.Simulation;
 /// <summary>Leads the paths of a program to its machine's files. See <see cref="ProgramFiles"/>.</summary>
 internal static class FileShims
 {
+    private const string Archives = "System.IO.Compression.ZipFile*|System.Formats.Tar.*::*";
     private const string Infos = "System.IO.FileSystemInfo|System.IO.FileInfo|System.IO.DirectoryInfo";
 
     private static ProgramFiles Files => ProgramProcess.Current.Files;
@@ -25,6 +27,7 @@ internal static class FileShims
         "uri|inputUri|filename|fileName|path|*FilePath",
         "System.Xml.Linq.*|System.Xml.XmlDocument|System.Xml.XmlReader::Load|Create",
         "System.Security.Cryptography.X509Certificates.*::.ctor|*File")]
+    [FiltersArgument("source*Name", Archives)]
     public static string? ToRead(string? path) => IsSimulated && IsValid(path) ? Files.ToRead(path) : path;
 
     [FiltersArgument(
@@ -36,9 +39,9 @@ internal static class FileShims
         "System.IO.MemoryMappedFiles.MemoryMappedFile::CreateFromFile",
         "RocksDbSharp.RocksDb::Open*|*ListColumnFamilies")]
     [FiltersArgument(
-        "dest*Name|outputFileName|fileName|filename",
+        "dest*Name|archiveFileName|outputFileName|fileName|filename",
         "System.IO.File::Copy",
-        "System.IO.Compression.ZipFile*::*",
+        Archives,
         "System.Xml.*::Save|Create")]
     public static string? ToWrite(string? path) => IsSimulated && IsValid(path) ? Files.ToWrite(path) : path;
 
@@ -64,6 +67,23 @@ internal static class FileShims
             arguments[0] = onlyReads ? ToRead(path) : ToWrite(path);
         }
         return Probes.Proceed(method, self, arguments);
+    }
+
+    /// <summary>Gets the path that the filters have chosen. Other files date from the run's start.</summary>
+    [Intercepts("System.IO.File|System.IO.Directory::?et*Time*", $"{Infos}::?et_*Time*")]
+    public static object? Time(MethodBase method, object? self, object?[] arguments)
+    {
+        var path = (self as FileSystemInfo)?.FullName ?? arguments[0] as string;
+        if (!IsSimulated || !Path.Exists(path))
+        {
+            return Probes.Proceed(method, self, arguments);
+        }
+        var run = ProgramProcess.Current.Host.Run;
+        var key = (path, method.Name.Contains("Creation", StringComparison.Ordinal));
+        var start = DateTime.UnixEpoch.AddMilliseconds(run.World.Options.StartWallMs);
+        return arguments is [.., DateTime given]
+            ? ProgramRun.Of(run).FileTimes[key] = given
+            : ProgramRun.Of(run).FileTimes.GetValueOrDefault(key, start);
     }
 
     /// <summary>A crash closes the file, and loses what the program has not flushed.</summary>

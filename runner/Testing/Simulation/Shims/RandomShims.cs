@@ -7,9 +7,11 @@ namespace Testbed.Testing.Simulation;
 [Replaces(typeof(Random))]
 internal static class RandomShims
 {
-    public static Random get_Shared(string site) => ProgramProcess.Current.RandomOf(site);
+    public static Random get_Shared(string site) =>
+        IsForStaticField(site) ? new Following(site) : ProgramProcess.Current.RandomOf(site);
 
-    public static Random New(string site) => new(get_Shared(site).Next());
+    public static Random New(string site) =>
+        IsForStaticField(site) ? new Following(site) : new Random(get_Shared(site).Next());
 
     [Replaces(typeof(Guid))]
     public static Guid NewGuid(string site) => Draw(site, version: 4, "");
@@ -29,5 +31,21 @@ internal static class RandomShims
     {
         var digits = prefix + get_Shared(site).GetHexString(32 - prefix.Length);
         return Guid.Parse($"{digits[..12]}{version}{digits[13..16]}8{digits[17..]}");
+    }
+
+    private static bool IsForStaticField(string site) => site.Contains(".cctor ", StringComparison.Ordinal);
+
+    /// <summary>
+    /// The static fields of tests and mocking libraries outlive a run, so this has no state.
+    /// </summary>
+    private sealed class Following(string site) : Random
+    {
+        public override int Next() => Next(int.MaxValue);
+
+        public override int Next(int minValue, int maxValue) => (int)NextInt64(minValue, maxValue);
+
+        public override void NextBytes(byte[] buffer) => NextBytes(buffer.AsSpan());
+
+        protected override double Sample() => ProgramProcess.Current.RandomOf(site).NextDouble();
     }
 }

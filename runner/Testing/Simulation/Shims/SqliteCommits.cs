@@ -63,6 +63,7 @@ internal sealed partial class SqliteCommits
         if (isAlone)
         {
             _writes.Clear();
+            CommandShims.TakeTime(words);
         }
         if (words is [not ("create" or "alter"), ..] && sqlite.ReadOnly(statement) == 0
             && Write.Match(string.Join(' ', words)) is { Success: true } write)

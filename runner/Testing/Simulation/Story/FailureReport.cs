@@ -32,7 +32,10 @@ internal sealed class FailureReport(ClusterScenario scenario, Trial failed)
         Section(text, "Inputs", scenario.Inputs.Describe(one.Seed, one.Inputs));
         Section(text, "Last log lines", run.Lines);
         Section(text, "Warning", warnings);
-        Section(text, "Repeat it", [$"[ClusterProperty({KeptSettings()}Replay = \"{one}\")]"]);
+        var replay = scenario.UsesXunit
+            ? $"[ClusterProperty({KeptSettings()}Replay = \"{one}\")]"
+            : $"Add Replay = \"{one}\" to the Settings of the ClusterScenario.";
+        Section(text, "Repeat it", [replay]);
         Section(
             text, "See its timeline",
             [$"testbed sim show \"{path}\" --assembly \"{scenario.AssemblyPath}\""]);

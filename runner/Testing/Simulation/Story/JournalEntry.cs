@@ -25,6 +25,9 @@ internal sealed class JournalEntry(Instant time, int node, EntryKind kind, strin
     /// <summary>The record that the service was working on.</summary>
     public ToldRecord? Cause { get; init; }
 
+    /// <summary>True for a call that stores or commits offsets.</summary>
+    public bool MarksOffsets { get; set; }
+
     /// <summary>When an HTTP request ended for its sender; null for other entries.</summary>
     public Instant? AnsweredAt { get; set; }
 

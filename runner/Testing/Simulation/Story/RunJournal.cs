@@ -16,6 +16,7 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
     private const int ExceptionLengthMax = 200;
     private const long NearMs = 1_000;        // a random fault meets the calls within this time
     private const long SlowJoinMs = 4_000;
+    private const int ReadsPerInputMax = 5;    // more records come from a service that never stops writing
 
     private readonly List<JournalEntry> _entries = [];
     private readonly HashSet<(string Group, string Place)> _read = [];
@@ -35,6 +36,9 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
     public int UnstoredCount { get; set; }
 
     public IEnumerable<string> UnreadInputs => Inputs.Except(_read.Select(static one => one.Place));
+
+    /// <summary>When a service last got further through the inputs and their results.</summary>
+    public Instant ProgressedAt { get; private set; }
 
     public RunTally Tally { get; } = new();
 
@@ -64,6 +68,8 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
             var kind = call.Kind == ServiceCallKind.Consume ? EntryKind.Read : EntryKind.Call;
             call.Entry = Add(call.Node, kind, $"{call.Host.Name} {call.Words}", call.Cause);
             (call.Entry.Action, call.Entry.Result) = (call.Words, null);
+            call.Entry.MarksOffsets = call.Kind
+                is ServiceCallKind.Commit or ServiceCallKind.StoreOffset or ServiceCallKind.SendOffsets;
         }
     }
 
@@ -81,6 +87,7 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
     {
         var isAgain = !_read.Add((group, record.Place));
         Tally.Redeliveries += isAgain ? 1 : 0;
+        ProgressedAt = isAgain || _read.Count > ReadsPerInputMax * Inputs.Count ? ProgressedAt : Now;
         return isAgain;
     }
 

@@ -28,7 +28,10 @@ internal sealed class RunStory
         turns.ForEach(TellAround);
         if (!turns.Exists(static one => one.Kind == EntryKind.Fault))
         {
-            Rank(Enumerable.Reverse(_all).DistinctBy(static one => one.Text).Take(LinesMax), CallsMax);
+            // Polling must not fill the story, but a duplicate must show.
+            var last = Enumerable.Reverse(_all).GroupBy(static one => one.Text)
+                .SelectMany(static same => same.Take(2));
+            Rank(last.Take(LinesMax), CallsMax);
         }
 
         // The failure may come from any record that was read twice, and not only from the interrupted one.
@@ -116,8 +119,34 @@ internal sealed class RunStory
             _unread.AddRange(read is null ? [] : [read.Cause!.Place]);
         }
         TellCallers(turn, later);
+        TellDropped(restart is null ? [] : before, later);
 
         bool IsOwn(JournalEntry entry) => entry.Node == turn.Node || !isOfService;
+    }
+
+    /// <summary>
+    /// Tells the records that a dead process had read but not handled, and that never came back.
+    /// </summary>
+    /// <param name="before">The work of that process, the newest first.</param>
+    /// <param name="later">The entries after its end.</param>
+    private void TellDropped(List<JournalEntry> before, List<JournalEntry> later)
+    {
+        var handled =
+            before.Where(static one => one is { Kind: EntryKind.Call, Result: not null, MarksOffsets: false })
+            .Concat(later.Where(static one => one.Kind == EntryKind.Read))
+            .Select(static one => one.Cause?.Place)
+            .ToHashSet();
+        var dropped =
+            before.FindAll(one => one.Kind == EntryKind.Read && !handled.Contains(one.Cause?.Place));
+
+        // Many such records mean a service that needs no call for them.
+        if (dropped is { Count: > 0 and <= CallsMax })
+        {
+            Rank(dropped, 1);
+            Rank(
+                before.TakeWhile(one => one != dropped[^1]).Where(static one => one.MarksOffsets).Take(2), 1);
+            _unread.AddRange(dropped.Select(static one => one.Cause!.Place).Reverse());
+        }
     }
 
     /// <summary>Tells the requests of other machines that the turn has met, and their next tries.</summary>
