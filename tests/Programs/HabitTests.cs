@@ -53,6 +53,12 @@ public sealed class HabitTests
     public void Commands_of_SQLite_overlap_as_those_of_a_server() =>
         Assert.Equal(["True"], HabitRun.Output(HabitRun.Of("Races.CheckThenInsert")));
 
+    /// <summary>Wolverine creates its producers in the order of such codes.</summary>
+    [Fact]
+    public void Hash_codes_are_the_same_in_each_process() =>
+        Assert.Equal(
+            ["(571617890, 571617890, 1533449913, 7)"], HabitRun.Output(HabitRun.Of("Races.HashCodes")));
+
     [ClusterProperty(MaxTest = 1)]
     public void Each_instance_has_a_folder_that_the_test_can_fill_and_read(SimulatedCluster cluster)
     {

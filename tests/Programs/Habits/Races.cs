@@ -1,3 +1,4 @@
+using System;
 using System.Data.Common;
 using System.Linq;
 using System.Threading.Tasks;
@@ -5,7 +6,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Habits;
 
-/// <summary>Mistakes that show only if calls overlap.</summary>
+/// <summary>Results that depend on timing or on the real process.</summary>
 public static class Races
 {
     /// <summary>Returns whether the row was inserted more than once.</summary>
@@ -16,6 +17,12 @@ public static class Races
             await Run("SELECT id FROM orders") ?? await Run("INSERT INTO orders VALUES (1)")));
         return Run("SELECT count(*) FROM orders").Result is > 1L;
     }
+
+    public static object HashCodes() =>
+        ("key".GetHashCode(), HashOf("key"), HashOf(new Uri("a://b")), HashOf(7));
+
+    private static int HashOf<T>(T key)
+        where T : notnull => key.GetHashCode();
 
     private static async Task<object?> Run(string sql)
     {

@@ -36,11 +36,26 @@ internal sealed class CallRewriter(MethodEditor editor, Instruction call)
     {
         foreach (var one in editor.Method.Body.Instructions.ToList())
         {
-            if (one.OpCode.Code is Code.Call or Code.Callvirt or Code.Newobj
-                && one.Previous?.OpCode != OpCodes.Constrained)
+            if (one.Previous?.OpCode == OpCodes.Constrained)
+            {
+                RewriteConstrained(editor, one);
+            }
+            else if (one.OpCode.Code is Code.Call or Code.Callvirt or Code.Newobj)
             {
                 new CallRewriter(editor, one).Rewrite();
             }
+        }
+    }
+
+    /// <summary>Such a call has the address of its instance, which suits no other shim.</summary>
+    private static void RewriteConstrained(MethodEditor editor, Instruction call)
+    {
+        if (call is { Previous.Operand: GenericParameter key, Operand: MethodReference called }
+            && called is { Name: nameof(GetHashCode), DeclaringType.Name: nameof(Object) }
+            && ShimTable.Method(typeof(HashCodeShims), nameof(HashCodeShims.OfKey)) is var shim
+            && RewriteScope.Applies(shim, editor.Method))
+        {
+            editor.Replace(call, editor.Call(shim, key));
         }
     }
 

@@ -1,7 +1,6 @@
 using System;
 using System.Linq;
 using Mono.Cecil;
-using Mono.Cecil.Cil;
 
 namespace Testbed.Testing.Simulation;
 
@@ -75,7 +74,7 @@ internal static class RewriteScope
         {
             nameof(DictionaryShims) => !SharesStatics(caller.Module.Assembly.Name.Name),
             nameof(HashCodeShims) => !caller.Name.EndsWith(nameof(GetHashCode), StringComparison.Ordinal)
-                && caller.Body.Instructions.Any(static one => one.OpCode.Code is Code.Rem or Code.Rem_Un),
+                && !SharesStatics(caller.Module.Assembly.Name.Name),
 
             // An iterator compares real threads to save an allocation.
             _ => shim.Name != nameof(ThreadShims.get_CurrentManagedThreadId)

@@ -1,8 +1,6 @@
 using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
-using System.IO.Hashing;
-using System.Runtime.InteropServices;
 
 namespace Testbed.Testing.Simulation;
 
@@ -56,13 +54,4 @@ internal static class DictionaryShims
 
         public int GetHashCode(TKey obj) => _numbers.GetOrAdd(obj, static (_, all) => all.Count, _numbers);
     }
-}
-
-/// <summary>Makes <c>key.GetHashCode() % workers</c> choose the same worker in each process.</summary>
-[Replaces(typeof(object))]
-internal static class HashCodeShims
-{
-    public static int GetHashCode(object self) => self is string text
-        ? unchecked((int)XxHash32.HashToUInt32(MemoryMarshal.AsBytes(text.AsSpan())))
-        : self.GetHashCode();
 }

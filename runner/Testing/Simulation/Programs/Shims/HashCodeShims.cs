@@ -1,0 +1,29 @@
+using System;
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// The hash codes of strings and objects differ between processes. Programs choose a worker by them, and
+/// libraries order their own maps by them.
+/// </summary>
+internal static class HashCodeShims
+{
+    [Replaces(typeof(object))]
+    public static int GetHashCode(object self) => self switch
+    {
+        string text => GetHashCode(text.AsSpan()),
+        Uri { IsAbsoluteUri: true } uri => GetHashCode(
+            uri.GetComponents(UriComponents.HttpRequestUrl, UriFormat.Unescaped).ToUpperInvariant().AsSpan()),
+        Type type => GetHashCode(type.ToString().AsSpan()),
+        _ => self.GetHashCode(),
+    };
+
+    [Replaces(typeof(string))]
+    public static int GetHashCode(ReadOnlySpan<char> text) =>
+        unchecked((int)XxHash32.HashToUInt32(MemoryMarshal.AsBytes(text)));
+
+    /// <summary>For a key whose type is a type parameter.</summary>
+    public static int OfKey<T>(ref T key) => typeof(T).IsValueType ? key!.GetHashCode() : GetHashCode(key!);
+}
