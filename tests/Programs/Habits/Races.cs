@@ -19,7 +19,7 @@ public static class Races
     }
 
     public static object HashCodes() =>
-        ("key".GetHashCode(), HashOf("key"), HashOf(new Uri("a://b")), HashOf(7));
+        ("key".GetHashCode(StringComparison.Ordinal), HashOf("key"), HashOf(new Uri("a://b")), HashOf(7));
 
     private static int HashOf<T>(T key)
         where T : notnull => key.GetHashCode();
