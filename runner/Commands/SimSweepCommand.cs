@@ -6,7 +6,6 @@ using System.IO;
 using Testbed.Runner.Sim;
 using Testbed.Runner.Sim.Sweeping;
 using Testbed.Runner.Sim.Workers;
-using Testbed.Sim.Runs;
 
 namespace Testbed.Runner.Commands;
 
@@ -15,12 +14,6 @@ internal sealed class SimSweepCommand
 {
     private const int JobsMax = 1_024;
     private const int MinutesMax = 100_000;
-
-    /// <summary>
-    /// If --seconds is below this value, no marks (coverage counters) are required. Such short runs reach
-    /// rare branches less often than <see cref="RequiredMarks"/> expects.
-    /// </summary>
-    private const long SecondsForMarks = 12;
 
     private readonly Option<string> _seeds = SeedFlag.New();
     private readonly PlanFlags _plan = new();
@@ -128,9 +121,7 @@ internal sealed class SimSweepCommand
             IsFailFast = parsed.GetValue(_failFast),
             FailuresFolder = parsed.GetValue(_failures)!,
             Programs = Programs(seeds, parsed.GetValue(_twice)),
-            Required = folder is not null || _plan.Seconds(parsed) < SecondsForMarks
-                ? []
-                : RequiredMarks.Of(_plan.Mode(parsed), _plan.Transactions(parsed), _plan.Security(parsed)),
+            Required = folder is null ? _plan.Recipe(parsed).Marks : [],
         };
     }
 

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Linq;
@@ -10,14 +11,14 @@ namespace Testbed.Runner.Sim;
 internal sealed class PlanFlags
 {
     private const long SecondsMax = 86_400;
-    private const int ShardsMax = 4;
+    private const int ShardsMax = PlanFeatures.ShardsMax;
     private const int ReplicasMax = 5;    // generated clusters have at most this many brokers
 
     private readonly Option<SearchMode?> _mode = new("--mode")
     {
         Description = "How faults are chosen. fixed: the same weights in every run. swarm: a random subset "
             + "of fault kinds. edge: favours faults around delayed messages. damage: adds disk corruption. "
-            + "Default: fixed, swarm and edge, each for a third of the seeds.",
+            + "Default: damage for a tenth of the seeds, otherwise fixed, swarm and edge in turn.",
         HelpName = "fixed|swarm|edge|damage",
         CustomParser = static result => ReadWord<SearchMode>(result, "--mode"),
     };
@@ -39,7 +40,7 @@ internal sealed class PlanFlags
 
     private readonly Option<int?> _shards = new("--shards")
     {
-        Description = $"Maximum number of shards in a broker, 1 to {ShardsMax}. Default: 1.",
+        Description = $"Maximum number of shards in a broker, 1 to {ShardsMax}. Default: chosen by the seed.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(1, ShardsMax),
     };
@@ -65,8 +66,19 @@ internal sealed class PlanFlags
         CustomParser = static result => ReadWord<SecurityShare>(result, "--security"),
     };
 
+    private readonly Option<FeatureChoice?> _features = new("--features")
+    {
+        Description = $"Gives each plan exactly these features, where they fit: {FeatureNames}. Default: a "
+            + "random subset for each seed.",
+        HelpName = "none|name,...",
+        CustomParser = ReadFeatures,
+    };
+
+    private static string FeatureNames => string.Join(", ", PlanFeatures.All.Select(static one => one.Name));
+
     public void AddTo(Command command)
     {
+        command.Add(_features);
         command.Add(_transactions);
         command.Add(_security);
         command.Add(_orders);
@@ -79,6 +91,7 @@ internal sealed class PlanFlags
     /// <summary>Rejects these flags without a seed, because they have no effect on a plan file.</summary>
     public void Allow(CommandResult result, Option seed)
     {
+        FlagRules.Allow(result, _features, seed);
         FlagRules.Allow(result, _mode, seed);
         FlagRules.Allow(result, _seconds, seed);
         FlagRules.Allow(result, _replicas, seed);
@@ -88,40 +101,54 @@ internal sealed class PlanFlags
         FlagRules.Allow(result, _security, seed);
     }
 
-    public SearchMode? Mode(ParseResult parsed) => parsed.GetValue(_mode);
-
-    public TransactionShare Transactions(ParseResult parsed) =>
-        parsed.GetValue(_transactions) ?? TransactionShare.Some;
-
-    public SecurityShare Security(ParseResult parsed) => parsed.GetValue(_security) ?? SecurityShare.Some;
-
-    /// <summary>Returns --seconds; null if the seed determines the duration.</summary>
-    public long? Seconds(ParseResult parsed) => parsed.GetValue(_seconds);
+    /// <exception cref="CommandException">One flag excludes a feature that --features names.</exception>
+    public PlanRecipe Recipe(ParseResult parsed)
+    {
+        var recipe = new PlanRecipe
+        {
+            Mode = parsed.GetValue(_mode),
+            DurationMs = parsed.GetValue(_seconds) * 1_000,
+            ReplicasMax = parsed.GetValue(_replicas),
+            ShardsMax = parsed.GetValue(_shards),
+            Orders = parsed.GetValue(_orders) ?? OrderShare.Half,
+            Transactions = parsed.GetValue(_transactions) ?? TransactionShare.Some,
+            Security = parsed.GetValue(_security) ?? SecurityShare.Some,
+            Features = parsed.GetValue(_features)?.Features,
+        };
+        return recipe.Features?.FirstOrDefault(one => recipe.FlagAgainst(one) is not null) is { } excluded
+            ? throw CommandException.NothingRun(
+                $"{recipe.FlagAgainst(excluded)} excludes the feature {excluded.Name}: remove one of them.")
+            : recipe;
+    }
 
     /// <summary>Returns a function that generates the plan for a seed, with these flags applied.</summary>
-    public Func<ulong, Plan> Draw(ParseResult parsed)
-    {
-        var (mode, seconds) = (Mode(parsed), Seconds(parsed));
-        var replicasMax = parsed.GetValue(_replicas);
-        var orders = parsed.GetValue(_orders) ?? OrderShare.Half;
-        var (transactions, security) = (Transactions(parsed), Security(parsed));
-        var shardsMax = parsed.GetValue(_shards) ?? 1;
-        return seed => PlanDraw.WithShards(
-            PlanDraw.Of(seed, mode, seconds * 1_000, replicasMax, orders, transactions, security), shardsMax);
-    }
+    public Func<ulong, Plan> Draw(ParseResult parsed) => Recipe(parsed).Draw;
 
     /// <summary>Formats the given flags, for appending after the seed in a command line.</summary>
     public string Given(ParseResult parsed)
     {
-        var mode = Mode(parsed) is { } told ? $" --mode {NameOf(told)}" : "";
-        var seconds = Seconds(parsed) is { } count ? $" --seconds {count}" : "";
+        var mode = parsed.GetValue(_mode) is { } told ? $" --mode {NameOf(told)}" : "";
+        var seconds = parsed.GetValue(_seconds) is { } count ? $" --seconds {count}" : "";
         var replicas = parsed.GetValue(_replicas) is { } most ? $" --replicas {most}" : "";
         var orders = parsed.GetValue(_orders) is { } share ? $" --orders {NameOf(share)}" : "";
         var transactions =
             parsed.GetValue(_transactions) is { } some ? $" --transactions {NameOf(some)}" : "";
         var security = parsed.GetValue(_security) is { } secure ? $" --security {NameOf(secure)}" : "";
         var shards = parsed.GetValue(_shards) is { } shardsMax ? $" --shards {shardsMax}" : "";
-        return mode + seconds + replicas + shards + orders + transactions + security;
+        var features = parsed.GetValue(_features) is { } chosen ? $" --features {chosen.Text}" : "";
+        return mode + seconds + replicas + shards + orders + transactions + security + features;
+    }
+
+    private static FeatureChoice? ReadFeatures(ArgumentResult result)
+    {
+        var given = result.Tokens[0].Value.ToLowerInvariant().Split(',', StringSplitOptions.TrimEntries);
+        var names = given is ["none"] ? [] : given;
+        if (names.Except(PlanFeatures.All.Select(static one => one.Name)).FirstOrDefault() is { } unknown)
+        {
+            result.AddError($"--features '{unknown}' is no feature. Give none, or some of {FeatureNames}.");
+            return null;
+        }
+        return new(string.Join(',', given), [.. PlanFeatures.All.Where(one => names.Contains(one.Name))]);
     }
 
     private static T? ReadWord<T>(ArgumentResult result, string flag)
@@ -142,4 +169,6 @@ internal sealed class PlanFlags
 
     private static string NameOf<T>(T word)
         where T : struct, Enum => word.ToString().ToLowerInvariant();
+
+    private sealed record FeatureChoice(string Text, IReadOnlyList<PlanFeature> Features);
 }

@@ -30,6 +30,9 @@ public sealed record Plan
     /// <summary>Records how the faults were chosen. Has no effect on the run.</summary>
     public SearchMode Mode { get; init; }
 
+    /// <summary>Records the features with which the plan was generated. Has no effect on the run.</summary>
+    public IReadOnlyList<string>? Features { get; init; }
+
     public PromiseScope Promises { get; init; }
 
     /// <summary>The length of the phase in which clients run their workloads and faults start.</summary>

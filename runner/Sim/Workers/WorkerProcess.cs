@@ -16,6 +16,7 @@ namespace Testbed.Runner.Sim.Workers;
 /// </summary>
 internal sealed class WorkerProcess : IDisposable
 {
+    private const int ExitMsMax = 10_000;
     private const double IdleShare = 0.001;    // a process that uses less of a processor stands still
 
     private readonly Process _process;
@@ -27,7 +28,7 @@ internal sealed class WorkerProcess : IDisposable
         _errors = _process.StandardError.ReadToEndAsync();
     }
 
-    /// <summary>False after the process has died or hung.</summary>
+    /// <summary>False after the process has died or hung, or its run was cancelled.</summary>
     public bool IsUsable { get; private set; } = true;
 
     /// <summary>The number of plans sent to the process.</summary>
@@ -38,17 +39,17 @@ internal sealed class WorkerProcess : IDisposable
     /// </summary>
     public static string LineOf(Plan plan) => PlanText.Write(plan).ReplaceLineEndings(" ");
 
-    /// <param name="plan">The plan to run.</param>
+    /// <param name="request">The line for the worker.</param>
     /// <param name="limit">The time after which the process counts as hung; see <see cref="Watch"/>.</param>
     /// <param name="stop">Cancels the wait for the result.</param>
-    public async Task<WorkerResponse> Run(Plan plan, TimeSpan limit, CancellationToken stop)
+    public async Task<WorkerResponse> Run(string request, TimeSpan limit, CancellationToken stop)
     {
         RunCount++;
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var watching = Watch(limit, timeout);
         try
         {
-            await _process.StandardInput.WriteLineAsync(LineOf(plan).AsMemory(), timeout.Token);
+            await _process.StandardInput.WriteLineAsync(request.AsMemory(), timeout.Token);
             await _process.StandardInput.FlushAsync(timeout.Token);
             return await _process.StandardOutput.ReadLineAsync(timeout.Token) is { } line
                 ? WorkerResponse.Read(line)
@@ -65,13 +66,20 @@ internal sealed class WorkerProcess : IDisposable
         }
         finally
         {
+            IsUsable &= !stop.IsCancellationRequested;
             await timeout.CancelAsync();
             await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
+    /// <summary>An idle worker exits by itself, so that a coverage tool can save its counts.</summary>
     public void Dispose()
     {
+        if (IsUsable && !_process.HasExited)
+        {
+            _process.StandardInput.BaseStream.Dispose();
+            _process.WaitForExit(ExitMsMax);
+        }
         _process.Kill();
         _process.Dispose();
     }

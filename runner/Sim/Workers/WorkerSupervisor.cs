@@ -17,14 +17,17 @@ internal sealed class WorkerSupervisor(WorkerProgram program, TimeSpan timeout) 
 
     private WorkerProcess? _process;
 
-    public async Task<WorkerResponse> Run(Plan plan, CancellationToken stop)
+    public Task<WorkerResponse> Run(Plan plan, CancellationToken stop) =>
+        Run(WorkerProcess.LineOf(plan), plan.DurationMs, stop);
+
+    public async Task<WorkerResponse> Run(string request, long durationMs, CancellationToken stop)
     {
         if (_process is not { IsUsable: true, RunCount: < RunsPerProcessMax })
         {
             _process?.Dispose();
             _process = new WorkerProcess(program);
         }
-        return await _process.Run(plan, timeout + TimeSpan.FromMilliseconds(plan.DurationMs), stop);
+        return await _process.Run(request, timeout + TimeSpan.FromMilliseconds(durationMs), stop);
     }
 
     public void Dispose() => _process?.Dispose();

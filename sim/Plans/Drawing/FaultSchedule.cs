@@ -33,6 +33,17 @@ internal static class FaultSchedule
         }
     }
 
+    /// <summary>Draws the plan's ordinary faults again, now with the kinds that damage disks.</summary>
+    public static Plan AddDamage(Plan plan, Prng random)
+    {
+        var damaged = plan with { Mode = SearchMode.Damage, Promises = PromiseScope.Safety };
+        var faults = Draw(damaged with { Seed = random.Next() }).Concat(plan.Faults);
+        return damaged with
+        {
+            Faults = [.. faults.DistinctBy(static fault => fault.Id).OrderBy(static fault => fault.AtMs)],
+        };
+    }
+
     private static Fault Draw(Plan plan, IReadOnlyList<(FaultKind Kind, int Weight)> kinds, int id)
     {
         var random = PlanDraw.Stream(plan.Seed, "fault", id);

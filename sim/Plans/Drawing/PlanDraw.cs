@@ -17,6 +17,10 @@ public static class PlanDraw
     private static ReadOnlySpan<SearchMode> Portfolio =>
         [SearchMode.Fixed, SearchMode.Swarm, SearchMode.Edge];
 
+    /// <summary>Returns the seed's plan in a default sweep, with a random subset of all features.</summary>
+    public static Plan OfSweep(ulong seed) => new PlanRecipe().Draw(seed);
+
+    /// <summary>Returns the seed's basic plan, as with --features none.</summary>
     /// <param name="seed">Any number.</param>
     /// <param name="mode">
     /// How the kinds of faults are chosen. Null uses SearchMode.Fixed, Swarm and Edge for a third of the

@@ -24,6 +24,14 @@ internal static class HashCodeShims
     public static int GetHashCode(ReadOnlySpan<char> text) =>
         unchecked((int)XxHash32.HashToUInt32(MemoryMarshal.AsBytes(text)));
 
+    [Replaces(typeof(string))]
+    public static int GetHashCode(string self, StringComparison comparison) => comparison switch
+    {
+        StringComparison.Ordinal => GetHashCode(self.AsSpan()),
+        StringComparison.OrdinalIgnoreCase => GetHashCode(self.ToUpperInvariant().AsSpan()),
+        _ => 0,    // a culture finds very different strings equal
+    };
+
     /// <summary>For a key whose type is a type parameter.</summary>
     public static int OfKey<T>(ref T key) => typeof(T).IsValueType ? key!.GetHashCode() : GetHashCode(key!);
 }

@@ -1,0 +1,20 @@
+using System;
+using System.Collections.Generic;
+using Testbed.Foundation;
+using Testbed.Sim.Runs;
+
+namespace Testbed.Sim.Plans;
+
+/// <summary>A part of generated plans that each seed switches on or off.</summary>
+/// <param name="Name">The name for --features. It also keys the feature's random stream.</param>
+/// <param name="OneIn">One in this many seeds has the feature.</param>
+/// <param name="AddTo">Returns the plan with the feature, or unchanged if the feature does not fit it.</param>
+internal sealed record PlanFeature(string Name, int OneIn, Func<Plan, Prng, Plan> AddTo)
+{
+    public bool NeedsTransactions { get; init; }
+
+    public bool NeedsSecurity { get; init; }
+
+    /// <summary>The marks that a default sweep must reach through this feature.</summary>
+    public IReadOnlyList<RequiredMark> Marks { get; init; } = [];
+}

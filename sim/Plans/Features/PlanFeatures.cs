@@ -1,0 +1,28 @@
+using System.Collections.Immutable;
+
+namespace Testbed.Sim.Plans;
+
+/// <summary>Lists the features of generated plans, in the order in which they are added.</summary>
+internal static class PlanFeatures
+{
+    public const string Damage = "damage";
+    public const string Shards = "shards";
+    public const int ShardsMax = 4;
+
+    public static ImmutableArray<PlanFeature> All { get; } =
+    [
+        new(Damage, OneIn: 10, FaultSchedule.AddDamage),
+
+        // The shape of the cluster, and its operators
+
+        // Groups and transactions
+
+        // Producers and consumers
+
+        // Settings and limits
+
+        new(Shards, OneIn: 2, static (plan, _) => PlanDraw.WithShards(plan, ShardsMax)),
+
+        // Faults
+    ];
+}
