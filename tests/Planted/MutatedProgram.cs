@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.IO;
 using System.Threading.Tasks;
+using Testbed.Tests.Shared;
 
 namespace Testbed.Tests.Planted;
 
@@ -13,7 +14,7 @@ internal sealed class MutatedProgram : IDisposable
 
     private MutatedProgram(PlantedBug bug)
     {
-        Assemblies = MutatedSources.Compile(MutatedSources.Of(bug));
+        Assemblies = RoomCompiler.Compile(MutatedSources.Of(bug));
         Folder = Directory.CreateTempSubdirectory($"testbed-{bug.Name}-").FullName;
     }
 

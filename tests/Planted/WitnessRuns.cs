@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
+using Testbed.Tests.Shared;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -23,7 +24,7 @@ internal static class WitnessRuns
     private const ulong SeedsMax = 400;
 
     private static readonly Lazy<MutatedAssemblies> Switched = new(static () => new MutatedAssemblies(
-        MutatedSources.Compile(SwitchedSources.Of(PlantedBugs.All.Where(SwitchedSources.CanSwitch)))));
+        RoomCompiler.Compile(SwitchedSources.Of(PlantedBugs.All.Where(SwitchedSources.CanSwitch)))));
 
     public static async Task ShowAtOnce(string name, ITestOutputHelper output)
     {
@@ -41,7 +42,7 @@ internal static class WitnessRuns
     {
         var mutated = SwitchedSources.CanSwitch(bug)
             ? Switched.Value
-            : new MutatedAssemblies(MutatedSources.Compile(MutatedSources.Of(bug)));
+            : new MutatedAssemblies(RoomCompiler.Compile(MutatedSources.Of(bug)));
         return plan => mutated.Call<string?>(Replay, plan, bug.Name);
     }
 

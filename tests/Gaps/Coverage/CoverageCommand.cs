@@ -1,0 +1,99 @@
+using System.Collections.Generic;
+using System.CommandLine;
+using System.Diagnostics;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Runner;
+using Testbed.Runner.Sim;
+using Testbed.Tests.Shared;
+
+namespace Testbed.Tests.Gaps;
+
+/// <summary>Runs `testbed sim sweep` under coverlet, and lists the branches that no seed took.</summary>
+internal sealed class CoverageCommand(Output output)
+{
+    private readonly Option<string> _seeds = SeedFlag.New();
+    private readonly PlanFlags _plan = new();
+
+    public Command Build()
+    {
+        var command = new Command("coverage", "Lists the branches of the engine that a sweep never takes.")
+        {
+            _seeds,
+        };
+        _plan.AddTo(command);
+        command.SetAction(Run);
+        return command;
+    }
+
+    private async Task<int> Run(ParseResult parsed, CancellationToken stop)
+    {
+        using var copy = new ProgramCopy();
+        var code = await Sweep(copy, $"--seeds {SeedFlag.Read(parsed, _seeds)}{_plan.Given(parsed)}", stop);
+        var report = copy.PathOf("coverage.json");
+        var branches = File.Exists(report) ? CoverletReport.Read(report) : [];
+        if (!branches.Exists(static branch => branch.IsTaken))
+        {
+            throw new CommandException("The sweep took no branch. Its output above says why.");
+        }
+        PrintUntaken(branches);
+        PrintTotals(branches);
+        return code;
+    }
+
+    private async Task<int> Sweep(ProgramCopy copy, string flags, CancellationToken stop)
+    {
+        var project = Path.Combine(RepositoryFolder.Root, "tests", "Gaps");
+        var start = new ProcessStartInfo(
+            "dotnet", ["msbuild", project, "-t:SweepWithCoverage", "-nologo", "-v:m", "-tl:off"])
+        {
+            RedirectStandardOutput = true,
+            Environment = { ["ProgramCopy"] = copy.Folder, ["SweepFlags"] = flags },
+        };
+        using var process = Process.Start(start)!;
+        await using var kill = stop.Register(() => process.Kill(entireProcessTree: true));
+        while (await process.StandardOutput.ReadLineAsync(stop) is { } line)
+        {
+            await output.Error.WriteLineAsync(line);
+        }
+        await process.WaitForExitAsync(stop);
+        return process.ExitCode;
+    }
+
+    private void PrintUntaken(List<Branch> branches)
+    {
+        foreach (var file in branches.GroupBy(static branch => branch.File))
+        {
+            var source = File.ReadAllLines(Path.Combine(RepositoryFolder.Root, file.Key));
+            foreach (var line in file.GroupBy(static branch => branch.Line).OrderBy(static line => line.Key))
+            {
+                if (line.Count(static branch => !branch.IsTaken) is > 0 and var count)
+                {
+                    var text = source[line.Key - 1].Trim();
+                    output.WriteLine($"{file.Key}:{line.Key}: {count} of {line.Count()} untaken: {text}");
+                }
+            }
+        }
+    }
+
+    private void PrintTotals(List<Branch> branches)
+    {
+        var areas = branches.ToLookup(static branch => EngineAreas.Of(branch.File));
+        var table = new TextTable("area", "branches", "taken", "share");
+        foreach (var area in EngineAreas.All)
+        {
+            Add(area, [.. areas[area]]);
+        }
+        Add("the first six", [.. EngineAreas.Core.SelectMany(area => areas[area])]);
+        Add("all", branches);
+        output.WriteLine(string.Join('\n', table.Lines().Prepend("")));
+
+        void Add(string name, List<Branch> some)
+        {
+            var taken = some.Count(static branch => branch.IsTaken);
+            table.Add(name, $"{some.Count}", $"{taken}", $"{100.0 * taken / some.Count:F1} %");
+        }
+    }
+}
