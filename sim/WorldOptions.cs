@@ -1,5 +1,6 @@
 using System;
 using Testbed.Client;
+using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
@@ -43,6 +44,8 @@ public sealed record WorldOptions
     /// True to derive SCRAM keys in microseconds. Such keys are of no use outside the simulation.
     /// </summary>
     internal bool HasCheapKeys { get; init; }
+
+    internal Knobs Knobs { get; init; } = Knobs.Usual;
 
     /// <summary>Different iteration counts still give different keys.</summary>
     internal int KeyRounds(int iterations) =>

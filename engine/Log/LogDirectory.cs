@@ -20,7 +20,8 @@ public sealed class LogDirectory
         _shard = shard;
         Disk = disk;
         Id = id;
-        Cache = new SegmentCache(disk, long.Min(Limits.IdleIndexMaxBytes, shard.Memory.CacheBytes));
+        Cache = new SegmentCache(
+            disk, shard.Knobs.IdleSegments, long.Min(shard.Knobs.IdleIndexBytes, shard.Memory.CacheBytes));
         disk.IdleCloser = Cache;
         Deletions = new FileDeletions(shard, disk);
         RecoveryPoints = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.RecoveryPointFile, Fail);

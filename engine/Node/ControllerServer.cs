@@ -34,7 +34,7 @@ internal sealed class ControllerServer(NodeContext node)
     /// <summary>Creates the controller, registers its handlers and starts serving requests.</summary>
     public ActiveController Start(MetadataQuorum quorum, BrokerIdentity self)
     {
-        var settings = QuorumRoles.ControllerOf(node.Settings, self);
+        var settings = QuorumRoles.ControllerOf(node.Settings, self) with { Knobs = node.Shard.Knobs };
         var controller = new ActiveController(node.Shard, self, settings, node.Metadata, quorum);
         var values = node.Settings.Values;
         if (values.Bool("auto.leader.rebalance.enable"))

@@ -25,6 +25,8 @@ internal sealed class SimNetworkShard(SimShard main, int index) : IShard
 
     public int CoreCount => main.CoreCount;
 
+    Knobs IShard.Knobs => main.World.Options.Knobs;
+
     MemoryBudget IShard.Memory => ((IShard)main).Memory;
 
     public long BusyTicks => main.BusyTicksOf(index);

@@ -104,6 +104,8 @@ public sealed class SimShard : IShard
     /// <summary>Simulated work takes no time, so each reading adds a fixed cost.</summary>
     public long ReadWorkClock() => _workTicks += WorkTicks;
 
+    Knobs IShard.Knobs => World.Options.Knobs;
+
     MemoryBudget IShard.Memory => _node.Memory;
 
     MemoryPressure IShard.MeasurePressure() => _node.Pressure;

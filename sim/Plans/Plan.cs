@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Linq;
 using System.Text.Json.Serialization;
 using Testbed.Foundation;
@@ -53,6 +54,9 @@ public sealed record Plan
 
     /// <summary>How nodes and clients log in; null for plaintext listeners without ACLs.</summary>
     public SecurityPlan? Security { get; init; }
+
+    /// <summary>Unusual values for internal limits and counters of all nodes and clients, by name.</summary>
+    public ImmutableSortedDictionary<string, long>? Knobs { get; init; }
 
     public required IReadOnlyList<NodePlan> Nodes { get; init; }
 

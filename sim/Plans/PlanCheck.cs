@@ -40,6 +40,7 @@ internal static class PlanCheck
         .. OfShape(plan), .. OfTopics(plan), .. OfClients(plan), .. OfFaults(plan),
         .. WorldCheck.Problems(plan), .. SettingsCheck.Problems(plan), .. TransactionCheck.Problems(plan),
         .. SecurityCheck.Problems(plan),
+        .. PlanKnobs.Problems(plan),
     ];
 
     private static IEnumerable<string> OfShape(Plan plan)

@@ -40,6 +40,7 @@ public sealed class PlanRun : IPlanRun
             Seed = plan.Seed,
             WallOffsetMsMax = 0,
             HasCheapKeys = true,
+            Knobs = PlanKnobs.Of(plan),
             PostDelayTicksMax = plan.PostDelayTicksMax,
             Network = plan.Network,
             Disk = plan.Disk,

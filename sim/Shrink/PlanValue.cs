@@ -36,7 +36,7 @@ internal sealed class PlanValue
     /// <summary>
     /// Values under these paths are either reset to their defaults or kept, but never reduced.
     /// </summary>
-    private static ImmutableArray<string> Surroundings { get; } = ["$.network", "$.disk"];
+    private static ImmutableArray<string> Surroundings { get; } = ["$.network", "$.disk", "$.knobs"];
 
     private readonly string _plan;
     private readonly int _index;

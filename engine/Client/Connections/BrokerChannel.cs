@@ -34,6 +34,7 @@ internal sealed class BrokerChannel : IConnectionSink
         _connection = connection;
         _owner = owner;
         _options = options;
+        _nextCorrelationId = shard.Knobs.FirstCorrelationId;
         _assembler = new FrameAssembler(shard.Buffers, options.ResponseBytesMax);
         _writer = new WireWriter(shard.Buffers);
     }
@@ -52,7 +53,7 @@ internal sealed class BrokerChannel : IConnectionSink
         Invariant.Assert(!request.IsSent);
         request.Version = version;
         request.CorrelationId = _nextCorrelationId;
-        _nextCorrelationId = (_nextCorrelationId + 1) & int.MaxValue;
+        _nextCorrelationId = unchecked(_nextCorrelationId + 1) & int.MaxValue;
         Write(request);
         if (!request.Terms.HasNoResponse)
         {

@@ -253,7 +253,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         if (!_partitions.TryGetValue(id, out var partition))
         {
             var backoff = _cluster.NewBackoff("client.produce-retry");
-            partition = new ProducerPartition(id, _options, _shard.Buffers, backoff);
+            partition = new ProducerPartition(id, _options, _shard, backoff);
             _partitions.Add(id, partition);
         }
         return partition;

@@ -22,13 +22,14 @@ internal sealed class ProducerPartition
     private readonly SentBatches _sent;
     private Uuid _topicId;    // zero at first, and if the broker reports none
 
-    public ProducerPartition(TopicPartition id, ProducerOptions options, IBuffers buffers, Backoff backoff)
+    public ProducerPartition(TopicPartition id, ProducerOptions options, IShard shard, Backoff backoff)
     {
         Id = id;
         _options = options;
         _backoff = backoff;
-        _filler = new BatchFiller(this, options, buffers);
-        _sequence = new ProducerSequence(options.IsIdempotent);
+        _filler = new BatchFiller(this, options, shard.Buffers);
+        _sequence = new ProducerSequence(
+            options.IsIdempotent, options.TransactionalId is null ? shard.Knobs.FirstSequence : 0);
         _sent = new SentBatches(_sequence);
     }
 

@@ -6,7 +6,7 @@ namespace Testbed.Client;
 /// <summary>
 /// The producer id, epoch and next sequence number for one partition. Does nothing without idempotence.
 /// </summary>
-internal sealed class ProducerSequence(bool isIdempotent)
+internal sealed class ProducerSequence(bool isIdempotent, int firstSequence)
 {
     /// <summary>Brokers detect duplicates only among a producer's last five batches.</summary>
     public const int BatchesRemembered = 5;
@@ -78,8 +78,8 @@ internal sealed class ProducerSequence(bool isIdempotent)
         Invariant.Assert(isIdempotent);
         Invariant.Assert(!identity.IsNone);
         Invariant.Assert(Identity.IsNone || Identity.Id == identity.Id);
+        _next = Identity.IsNone ? firstSequence : 0;
         Identity = identity;
-        _next = 0;
         IsEstablished = false;
     }
 

@@ -45,6 +45,8 @@ public interface IShard
 
     internal MemoryBudget Memory => MemoryBudget.Ample;
 
+    internal Knobs Knobs => Knobs.Usual;
+
     /// <summary>The number of logs for which the process has file descriptors.</summary>
     internal int OpenLogsMax => int.MaxValue;
 

@@ -166,7 +166,7 @@ public sealed class LogCompaction : ISegmentSwapper
         var index = IndexOf(oldBases);
         var end = _store.Segments[index + oldBases.Count].BaseOffset;
         var modifiedMs = _store.Segments.Skip(index).Take(oldBases.Count).Max(static old => old.ModifiedMs);
-        _store.Replace(index, oldBases.Count, new Segment(cleaned.Base, end, cleaned.SizeBytes)
+        _store.Replace(index, oldBases.Count, new Segment(cleaned.Base, end, cleaned.SizeBytes, _shard.Knobs)
         {
             MaxTimestampMs = cleaned.MaxTimestampMs,
             FirstTimestampMs = cleaned.FirstTimestampMs,

@@ -7,7 +7,7 @@ namespace Testbed.Log;
 /// <summary>
 /// Reads segments in chunks and passes each batch to an <see cref="IBatchVisitor"/> after checking its
 /// framing, CRC and offset order. Yields to other work on the shard after each chunk. Also yields after
-/// <see cref="WorkBytesPerTurn"/> processed bytes, because a chunk may decompress to a much larger size.
+/// <see cref="Knobs.CleanerBytesPerTurn"/>, because a chunk may decompress to a much larger size.
 /// </summary>
 /// <remarks>
 /// A corrupt batch stops the reading with an error that names the file and position. The batch is not
@@ -15,10 +15,7 @@ namespace Testbed.Log;
 /// </remarks>
 internal sealed class SegmentFeed(IShard shard, IDisk disk)
 {
-    private const int PieceBytes = 256 * 1024;
-    private const int WorkBytesPerTurn = 1024 * 1024;
-
-    private Lease _piece = shard.Buffers.Rent(PieceBytes);
+    private Lease _piece = shard.Buffers.Rent(shard.Knobs.CleanerReadBytes);
     private CleanSource _source = null!;     // the segment being read
     private int _position;                   // file position of the next batch
     private int _taken;                      // position of the next batch in _piece
@@ -114,7 +111,7 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
     private CleanFailure? HandOut(IBatchVisitor taker)
     {
         var work = 0;
-        while (work < WorkBytesPerTurn && !taker.IsDone && _position < _source.SizeBytes)
+        while (work < shard.Knobs.CleanerBytesPerTurn && !taker.IsDone && _position < _source.SizeBytes)
         {
             var rest = _piece.Span[_taken.._count];
             var frame = BatchFrame.Of(rest);

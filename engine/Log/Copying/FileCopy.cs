@@ -6,8 +6,6 @@ namespace Testbed.Log;
 /// <summary>Copies byte ranges of files to another log directory, throttled, and syncs them.</summary>
 internal sealed class FileCopy(IShard shard, IDisk source, LogDirectory target, ByteRateLimiter pace)
 {
-    private const int PieceBytes = 1024 * 1024;
-
     /// <summary>Set to stop a running copy after its current chunk.</summary>
     public bool IsStopped { get; set; }
 
@@ -42,7 +40,7 @@ internal sealed class FileCopy(IShard shard, IDisk source, LogDirectory target, 
 
     private async EngineTask<CopyOutcome> Copy(IFile input, IFile output, long start, long end)
     {
-        var piece = shard.Buffers.Rent((int)Math.Clamp(end - start, 1, PieceBytes));
+        var piece = shard.Buffers.Rent((int)Math.Clamp(end - start, 1, shard.Knobs.FileCopyBytes));
         var outcome = default(CopyOutcome);
         for (var at = start; at < end && outcome.IsOk && !IsStopped;)
         {

@@ -7,16 +7,9 @@ namespace Testbed.Log;
 /// Reads the headers of consecutive batches from a file through a buffer. Stops at an invalid batch size,
 /// because the file may have been corrupted since recovery. The caller must call <see cref="Release"/>.
 /// </summary>
-internal sealed class BatchWalker(
-    IShard shard, IDisk disk, IFile file, int position, int pieceBytes = BatchWalker.ShortPieceBytes)
+internal sealed class BatchWalker(IShard shard, IDisk disk, IFile file, int position, int? pieceBytes = null)
 {
-    /// <summary>The buffer size for finding a single batch.</summary>
-    public const int ShortPieceBytes = 4096;
-
-    /// <summary>The buffer size for scanning a whole segment.</summary>
-    public const int LongPieceBytes = 64 * 1024;
-
-    private Lease _piece = shard.Buffers.Rent(pieceBytes);
+    private Lease _piece = shard.Buffers.Rent(pieceBytes ?? shard.Knobs.BatchSearchBytes);
     private long _pieceStart = -1;
     private int _pieceCount;
 

@@ -10,12 +10,6 @@ namespace Testbed.Log;
 /// </summary>
 internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader loader, LeaderEpochs epochs)
 {
-    /// <summary>
-    /// If a fetch's byte limit is below this value, the returned range ends at the last batch that fits.
-    /// Otherwise it may end at the last index entry that fits, which avoids reading the headers.
-    /// </summary>
-    private const int ExactEndBytes = 16 * 1024;
-
     private readonly SliceCheck _check = new(shard, store, epochs);
 
     /// <summary>
@@ -175,7 +169,7 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
                     break;
                 }
                 end = walker.Position + batch.SizeBytes;
-                if (end - start >= ExactEndBytes
+                if (end - start >= shard.Knobs.ExactEndBytes
                     && TryFindEnd(segment, start, written, request.MaxBytes, out var far)
                     && far > end
                     && request.Bound >= segment.EndOffset)
@@ -200,7 +194,7 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
     /// Chooses the end of the slice without I/O: the end of the segment if that fits, otherwise an index
     /// entry. Returns false if the batch headers must be scanned instead.
     /// </summary>
-    private static bool TryFindEnd(Segment segment, int start, int written, int maxBytes, out int end)
+    private bool TryFindEnd(Segment segment, int start, int written, int maxBytes, out int end)
     {
         end = written;
         if (written - start <= maxBytes)
@@ -208,7 +202,7 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
             return true;
         }
         end = segment.Indexes!.Offsets.FloorByPosition(start + maxBytes).Position;
-        return maxBytes >= ExactEndBytes && end > start;
+        return maxBytes >= shard.Knobs.ExactEndBytes && end > start;
     }
 
     /// <summary>

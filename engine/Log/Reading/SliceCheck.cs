@@ -29,7 +29,7 @@ internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epoc
         var isActive = segment == store.Active;
         var written = segment.SizeBytes;
         var walker = new BatchWalker(
-            shard, store.Disk, segment.File!, start, BatchWalker.LongPieceBytes);
+            shard, store.Disk, segment.File!, start, shard.Knobs.SegmentWalkBytes);
         var last = await Walk(walker, segment, end, from);
         var what = last.What;
         if (what is null && end < written && await walker.Peek(written) is { } next)

@@ -122,7 +122,7 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
             ?? new TimeIndexEntry(indexes.MaxTimestampMs, indexes.MaxTimestampOffset);
         // The time index gets no entries while timestamps do not rise. They had not risen at the last offset
         // index entry below the later entry, because that would have added a time index entry.
-        if (PositionOf(later.Offset - 1) - PositionOf(earlier.Offset) > BatchWalker.LongPieceBytes
+        if (PositionOf(later.Offset - 1) - PositionOf(earlier.Offset) > shard.Knobs.SegmentWalkBytes
             && (earlier.MaxTimestampMs < 0 || await IsRight(earlier))
             && await IsRight(later))
         {

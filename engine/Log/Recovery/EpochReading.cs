@@ -36,7 +36,7 @@ internal sealed class EpochReading(IShard shard, LogStore store)
         {
             return $"file {path} in {store.Disk.Name} cannot be opened";
         }
-        var walker = new BatchWalker(shard, store.Disk, file, 0, BatchWalker.LongPieceBytes);
+        var walker = new BatchWalker(shard, store.Disk, file, 0, shard.Knobs.SegmentWalkBytes);
         string? problem = null;
         while (walker.Position < segment.SizeBytes)
         {

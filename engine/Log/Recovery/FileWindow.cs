@@ -4,13 +4,11 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Buffered random access to a file, with reads of at least 64 KiB. The caller must call
+/// Buffered random access to a file. The caller must call
 /// <see cref="Release"/>.
 /// </summary>
 internal sealed class FileWindow(IShard shard, IDisk disk, IFile file)
 {
-    private const int PieceBytes = 64 * 1024;
-
     private Lease? _piece;
     private long _pieceStart;
     private int _pieceCount;
@@ -70,7 +68,7 @@ internal sealed class FileWindow(IShard shard, IDisk disk, IFile file)
         if (_piece is null || _piece.Capacity < count)
         {
             Release();
-            _piece = shard.Buffers.Rent(Math.Max(PieceBytes, count));
+            _piece = shard.Buffers.Rent(Math.Max(shard.Knobs.TornTailReadBytes, count));
         }
         _pieceCount = 0;
         var read = await disk.Read(file, start, _piece.Memory);

@@ -114,7 +114,7 @@ internal sealed class LogRecovery
             var end = isLast ? baseOffset : _contents.Segments[i + 1].BaseOffset;
             var hasAborted = _contents.Has(baseOffset, LogFileNames.AbortedIndexSuffix)
                 || _contents.Has(baseOffset, LogFileNames.AbortedChecksumSuffix);
-            Store.Add(new Segment(baseOffset, end, sizeBytes)
+            Store.Add(new Segment(baseOffset, end, sizeBytes, _shard.Knobs)
             {
                 ModifiedMs = modifiedMs,
                 IsAbortedDoubted = !hasAborted && !_contents.Has(baseOffset, LogFileNames.OffsetIndexSuffix),
@@ -241,7 +241,7 @@ internal sealed class LogRecovery
         segment.Load(file, start.Indexes, start.Aborted);
         segment.Saved = start.Saved;
         segment.IsAbortedDoubted = false;    // the scan of a doubted segment starts at its base offset
-        Store.HasUnsavedRepairs |= start.Position == 0 && file.Length > BatchWalker.LongPieceBytes;
+        Store.HasUnsavedRepairs |= start.Position == 0 && file.Length > _shard.Knobs.SegmentWalkBytes;
         segment.Truncate(segment.BaseOffset, start.Position);
         State.FirstTimestampMs = start.FirstTimestampMs;
         return status == IoStatus.Ok ? await scan.Run(segment, start.Expected) : "cannot be read";

@@ -42,12 +42,12 @@ internal sealed class ProducerReplay(IShard shard, LogStore store)
             return opened.Status;
         }
         var near = segment.Indexes?.Offsets.FloorByOffset(from) ?? new OffsetPosition(segment.BaseOffset, 0);
-        var walker = new BatchWalker(shard, store.Disk, file, near.Position, BatchWalker.LongPieceBytes);
+        var walker = new BatchWalker(shard, store.Disk, file, near.Position, shard.Knobs.SegmentWalkBytes);
         if (near.Position > 0 && (await walker.Peek(segment.SizeBytes))?.EndOffset != near.Offset + 1)
         {
             // The index is corrupt, so scan from the start. The next read that uses it will rebuild it.
             walker.Release();
-            walker = new BatchWalker(shard, store.Disk, file, 0, BatchWalker.LongPieceBytes);
+            walker = new BatchWalker(shard, store.Disk, file, 0, shard.Knobs.SegmentWalkBytes);
         }
         var status = IoStatus.Ok;
         while (walker.Position < segment.SizeBytes)

@@ -11,8 +11,6 @@ namespace Testbed.Log;
 internal sealed class SegmentScan(
     IShard shard, LogStore store, LogState state, LogOpening opening, Offset producersFrom)
 {
-    private const int PieceBytes = 1024 * 1024;
-
     private LeaderEpoch _lastEpoch = LeaderEpoch.None;
     private Lease _piece = shard.Buffers.Rent(0);    // a new log has nothing to read
     private string? _impossible;    // error for a batch with a valid CRC but a bad offset or epoch
@@ -39,7 +37,7 @@ internal sealed class SegmentScan(
         var length = segment.File!.Length;
         while (segment.SizeBytes < length)
         {
-            Reserve((int)Math.Min(length, PieceBytes));
+            Reserve((int)Math.Min(length, shard.Knobs.RecoveryReadBytes));
             var read = await store.Disk.Read(segment.File, segment.SizeBytes, _piece.Memory);
             if (!read.IsOk)
             {

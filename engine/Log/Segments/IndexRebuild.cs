@@ -8,8 +8,6 @@ namespace Testbed.Log;
 /// </summary>
 internal sealed class IndexRebuild(IShard shard, LogStore store, int indexIntervalBytes)
 {
-    private const int BytesAtOnce = 1024 * 1024;
-
     /// <summary>
     /// Rebuilds the indexes and installs them in the segment, including batches written during the rebuild.
     /// Returns Failed if the segment contains an invalid batch.
@@ -41,10 +39,10 @@ internal sealed class IndexRebuild(IShard shard, LogStore store, int indexInterv
         }
         var previousEnd = segment.BaseOffset;
         var restedAt = 0;
-        var walker = new BatchWalker(shard, store.Disk, file, 0, BatchWalker.LongPieceBytes);
+        var walker = new BatchWalker(shard, store.Disk, file, 0, shard.Knobs.SegmentWalkBytes);
         while (walker.Position < segment.SizeBytes)
         {
-            if (walker.Position - restedAt >= BytesAtOnce)
+            if (walker.Position - restedAt >= shard.Knobs.IndexRebuildBytesPerTurn)
             {
                 // Yield to other work, because reads from the page cache complete without waiting.
                 restedAt = walker.Position;

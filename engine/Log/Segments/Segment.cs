@@ -10,7 +10,7 @@ namespace Testbed.Log;
 /// <see cref="SegmentPin"/> pins them, and afterwards until <see cref="SegmentCache"/> evicts them. Loading a
 /// segment opens its file and reads its indexes into memory.
 /// </summary>
-internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeBytes)
+internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeBytes, Knobs knobs)
 {
     private bool _isUndated;     // batches were written since ModifiedMs was set
     private uint? _provenCrc;    // CRC of the verified transaction index, kept across an unload
@@ -30,7 +30,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     public int SizeBytes { get; private set; } = (int)sizeBytes;
 
     /// <summary>The byte ranges that can be served without another validation.</summary>
-    public CheckedRanges Checked { get; private set; } = new();
+    public CheckedRanges Checked { get; private set; } = new(knobs.CheckedRanges);
 
     /// <summary>The error message if corruption was found, otherwise null.</summary>
     public string? Damage { get; set; }
@@ -133,7 +133,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
         File = null;
         Indexes = null;
         Aborted = null;
-        Checked = new CheckedRanges();
+        Checked = new CheckedRanges(knobs.CheckedRanges);
         _written = null;
         _readEnds = null;
     }
@@ -145,7 +145,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
         Indexes!.OnBatch(batch, SizeBytes);
         MaxTimestampMs = Indexes.MaxTimestampMs;
         FirstTimestampMs = SizeBytes == 0 ? batch.MaxTimestampMs : FirstTimestampMs;
-        _written ??= new KnownBatches();
+        _written ??= new KnownBatches(knobs.KnownBatches);
         _written.Add(batch.BaseOffset, SizeBytes, batch.SizeBytes);
         Checked.Add(SizeBytes, SizeBytes + batch.SizeBytes);
         EndOffset = batch.EndOffset;
@@ -179,7 +179,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     /// The positions of the batches that follow recent reads. A truncation replaces this object, so that a
     /// reader that took it before the truncation cannot add stale positions.
     /// </summary>
-    public KnownBatches ReadEnds => _readEnds ??= new KnownBatches();
+    public KnownBatches ReadEnds => _readEnds ??= new KnownBatches(knobs.KnownBatches);
 
     /// <summary>Shrinks the in-memory state to this end offset and size. Does not change the file.</summary>
     public void Truncate(Offset endOffset, int sizeBytes)
@@ -205,24 +205,22 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     }
 
     /// <summary>
-    /// Caches the file positions and sizes of the last 64 batches added. A fetch that starts at one of them
+    /// Caches the file positions and sizes of the last batches added. A fetch that starts at one of them
     /// needs no index lookup.
     /// </summary>
-    internal sealed class KnownBatches
+    internal sealed class KnownBatches(int countMax)
     {
-        private const int CountMax = 64;
-
         // A ring buffer, with one array for each field so that a search compares many entries at once.
-        private readonly long[] _offsets = new long[CountMax];
-        private readonly int[] _positions = new int[CountMax];
-        private readonly int[] _sizes = new int[CountMax];
+        private readonly long[] _offsets = new long[countMax];
+        private readonly int[] _positions = new int[countMax];
+        private readonly int[] _sizes = new int[countMax];
         private long _added;
 
-        private int Count => (int)long.Min(_added, CountMax);
+        private int Count => (int)long.Min(_added, _sizes.Length);
 
         public void Add(Offset baseOffset, int position, int sizeBytes)
         {
-            var slot = _added++ % CountMax;
+            var slot = _added++ % _sizes.Length;
             (_offsets[slot], _positions[slot], _sizes[slot]) = (baseOffset.Value, position, sizeBytes);
         }
 
@@ -239,10 +237,8 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     /// The byte ranges of a segment that this process has written or validated. The number of ranges is
     /// limited; a dropped range is validated again on its next read.
     /// </summary>
-    internal sealed class CheckedRanges
+    internal sealed class CheckedRanges(int rangesMax)
     {
-        private const int RangesMax = 64;
-
         private readonly List<(int Start, int End)> _ranges = [];    // ascending, never adjacent
 
         public bool Covers(int start, int end)
@@ -281,7 +277,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
                 _ranges[first] = (start, end);
                 _ranges.RemoveRange(first + 1, next - first - 1);
             }
-            if (_ranges.Count > RangesMax)
+            if (_ranges.Count > rangesMax)
             {
                 _ranges.RemoveAt(0);
             }
@@ -290,7 +286,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
         /// <summary>Returns a copy that covers only the bytes before <paramref name="end"/>.</summary>
         public CheckedRanges UpTo(int end)
         {
-            var kept = new CheckedRanges();
+            var kept = new CheckedRanges(rangesMax);
             foreach (var (start, rangeEnd) in _ranges)
             {
                 if (start < end)

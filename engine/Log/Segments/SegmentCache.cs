@@ -7,7 +7,7 @@ namespace Testbed.Log;
 /// An LRU cache of the open but unpinned segments of one log directory. Limits their file descriptors and
 /// index memory. Closes all these segments when the process runs out of file descriptors.
 /// </summary>
-internal sealed class SegmentCache(IDisk disk, long indexMaxBytes) : IWork
+internal sealed class SegmentCache(IDisk disk, int countMax, long indexMaxBytes) : IWork
 {
     private readonly LinkedList<Segment> _idle = new();    // least recently used first
     private long _idleIndexBytes;
@@ -40,7 +40,7 @@ internal sealed class SegmentCache(IDisk disk, long indexMaxBytes) : IWork
         }
         segment.IdleNode = _idle.AddLast(segment);
         _idleIndexBytes += segment.IndexBytes;
-        while (_idle.Count > Limits.IdleSegments || _idleIndexBytes > indexMaxBytes)
+        while (_idle.Count > countMax || _idleIndexBytes > indexMaxBytes)
         {
             CloseLongest();
         }

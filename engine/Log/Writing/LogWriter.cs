@@ -13,9 +13,7 @@ namespace Testbed.Log;
 /// </summary>
 internal sealed class LogWriter(IShard shard, PartitionLog log, LogStore store, EpochFile epochs) : IWork
 {
-    private const int GroupPiecesMax = 512;
-    private const int GroupBytesMax = 8 * 1024 * 1024;
-
+    private readonly Knobs _knobs = shard.Knobs;
     private readonly SegmentFiles _files = new(store);
     private readonly Queue<PendingBatch> _pending = new();
     private readonly List<PendingBatch> _group = [];                 // being written now
@@ -87,7 +85,7 @@ internal sealed class LogWriter(IShard shard, PartitionLog log, LogStore store, 
             store.Disk.Close(opened.File);
             return named.Status;
         }
-        var segment = new Segment(baseOffset, baseOffset, 0);
+        var segment = new Segment(baseOffset, baseOffset, 0, _knobs);
         var indexes = new SegmentIndexes(baseOffset, settings.IndexIntervalBytes);
         segment.Load(opened.File, indexes, new AbortedTransactionIndex());
         segment.MarkAbortedProven();
@@ -225,13 +223,13 @@ internal sealed class LogWriter(IShard shard, PartitionLog log, LogStore store, 
     private void TakeGroup()
     {
         var groupBytes = 0L;
-        while (_pending.TryPeek(out var next) && _group.Count < GroupPiecesMax)
+        while (_pending.TryPeek(out var next) && _group.Count < _knobs.BatchesPerWrite)
         {
             var isFirst = _group.Count == 0;
             if (!isFirst
                 && (next.Checkpoint is not null
                     || next.Reached is not null
-                    || groupBytes + next.Span.SizeBytes > GroupBytesMax))
+                    || groupBytes + next.Span.SizeBytes > _knobs.BytesPerWrite))
             {
                 break;
             }

@@ -10,6 +10,7 @@ namespace Testbed.Log;
 /// </summary>
 internal sealed class SegmentRoller(IShard shard, ProducerStates producers)
 {
+    private readonly Knobs _knobs = shard.Knobs;
     private readonly Prng _jitter = shard.Random("segment-jitter");
     private bool _hasSegment;
     private long _bytesSinceCheckpoint;
@@ -65,7 +66,8 @@ internal sealed class SegmentRoller(IShard shard, ProducerStates producers)
             checkpoint = new RecoveryCheckpoint(at, _hasSegment ? Snapshot() : null, true);
             Begin(at, settings);
         }
-        else if (settings.SyncBeforeAcknowledge && _bytesSinceCheckpoint >= settings.RecoveredTailBytes)
+        else if (settings.SyncBeforeAcknowledge
+            && _bytesSinceCheckpoint >= long.Min(settings.RecoveredTailBytes, _knobs.RecoveredTailBytes))
         {
             shard.Trace.Mark("milestone-without-roll");
             checkpoint = new RecoveryCheckpoint(at, Snapshot(), false);
@@ -78,10 +80,10 @@ internal sealed class SegmentRoller(IShard shard, ProducerStates producers)
     private bool MustRoll(in BatchSpan next, LogSettings settings, Instant now) =>
         !_hasSegment
         || (_sizeBytes > 0
-            && (_sizeBytes + next.SizeBytes > settings.SegmentBytes
+            && (_sizeBytes + next.SizeBytes > settings.SegmentBytes >> _knobs.SegmentHalvings
                 || AgeMs(next, now) > settings.SegmentMs - _jitterMs
                 || IsIndexFull(settings.SegmentIndexBytes)
-                || next.EndOffset - _baseOffset > int.MaxValue));
+                || next.EndOffset - _baseOffset > _knobs.SegmentOffsets));
 
     /// <summary>
     /// Counts the batch and predicts the entries that <see cref="SegmentIndexes"/> will add.

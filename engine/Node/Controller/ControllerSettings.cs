@@ -1,3 +1,4 @@
+using Testbed.Foundation;
 using Testbed.Node.Settings;
 
 namespace Testbed.Node.Controller;
@@ -21,6 +22,8 @@ public sealed record ControllerSettings
     public SettingValues File { get; init; } = BrokerSettingTable.NothingGiven;
 
     public TopicDefaults Topics { get; init; } = new(1, 1);
+
+    internal Knobs Knobs { get; init; } = Knobs.Usual;
 }
 
 /// <summary>num.partitions and default.replication.factor, used where CreateTopics specifies -1.</summary>

@@ -74,7 +74,7 @@ internal sealed class LogCleaning(NodeContext node)
     private CleanSettings SettingsOf(PartitionLog log) => new()
     {
         DeleteRetentionMs = log.Settings.DeleteRetentionMs,
-        SegmentBytes = log.Settings.SegmentBytes,
+        SegmentBytes = log.Settings.SegmentBytes >> node.Shard.Knobs.SegmentHalvings,
         IndexBytes = log.Settings.SegmentIndexBytes,
         IndexIntervalBytes = log.Settings.IndexIntervalBytes,
         DedupeBufferBytes = (int)long.Clamp(

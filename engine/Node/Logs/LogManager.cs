@@ -16,8 +16,6 @@ namespace Testbed.Node.Logs;
 /// </summary>
 public sealed class LogManager : IWork
 {
-    private const int FlushedAtOnce = 16;
-
     private readonly NodeContext _node;
     private readonly IReadOnlyList<LogDirectory> _directories;
     private readonly SortedDictionary<long, PeriodicLogTask> _chores = [];
@@ -85,7 +83,7 @@ public sealed class LogManager : IWork
         _cleaning.Stop();
         var waiting = new Queue<Partition>(_node.Partitions.All);
         var flushers = new List<EngineTask>();
-        for (var i = 0; i < FlushedAtOnce && i < waiting.Count; i++)
+        for (var i = 0; i < _node.Shard.Knobs.LogsFlushedAtOnce && i < waiting.Count; i++)
         {
             flushers.Add(FlushSome(waiting));
         }

@@ -17,8 +17,6 @@ namespace Testbed.Node.Placement;
 /// </summary>
 public sealed class PartitionLifecycle : IMetadataWatcher
 {
-    private const int OpenedTogether = 100;    // most queued topics that are opened in one batch
-
     private readonly NodeContext _node;
     private readonly PartitionOpener _opener;
     private readonly PartitionRemoval _removal;
@@ -204,7 +202,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
     private void AddNext(Uuid first)
     {
         var added = new HashSet<Uuid> { first };
-        foreach (var id in _changed.Take(OpenedTogether))
+        foreach (var id in _changed.Take(_node.Shard.Knobs.TopicsOpenedTogether))
         {
             if (_node.Image.Topic(id) is not { } next)
             {

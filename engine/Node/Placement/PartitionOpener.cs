@@ -17,7 +17,6 @@ namespace Testbed.Node.Placement;
 /// </summary>
 internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirectory> directories) : IWork
 {
-    private const int OpenedAtOnce = 16;
     private const int ProgressMs = 1_000;
 
     private readonly ReplicaLocator _locator = new(node, directories);
@@ -65,7 +64,7 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
         _running++;
         _progress ??= SetTimer();
         var openers = new List<EngineTask>();
-        var count = Math.Min(OpenedAtOnce, _waiting.Count);
+        var count = Math.Min(node.Shard.Knobs.LogsOpenedAtOnce, _waiting.Count);
         for (var i = 0; i < count; i++)
         {
             openers.Add(OpenSome());

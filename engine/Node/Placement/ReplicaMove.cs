@@ -16,7 +16,6 @@ namespace Testbed.Node.Placement;
 public sealed class ReplicaMove(NodeContext node, Partition partition, LogDirectory target, string directory)
 {
     private const string RateSetting = "replica.alter.log.dirs.io.max.bytes.per.second";
-    private const long LastBytesMax = 1024 * 1024;    // the lag at which appends are paused
     private const long RetryMs = 1;
 
     private LogCopy? _copy;    // null until the move starts
@@ -67,7 +66,7 @@ public sealed class ReplicaMove(NodeContext node, Partition partition, LogDirect
                 return false;
             }
         }
-        while (copy.MissingBytes > LastBytesMax);
+        while (copy.MissingBytes > node.Shard.Knobs.MoveLastBytes);
         return true;
     }
 

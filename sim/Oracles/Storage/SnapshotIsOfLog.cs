@@ -73,7 +73,7 @@ internal sealed class SnapshotIsOfLog : IDiskWatcher
     private static bool IsOf(ReadOnlySpan<byte> row, Offset last, in BatchHeader batch)
     {
         var epoch = BinaryPrimitives.ReadInt16BigEndian(row[8..]);
-        var nextSequence = BinaryPrimitives.ReadInt32BigEndian(row[10..]) + 1 & int.MaxValue;
+        var nextSequence = unchecked(BinaryPrimitives.ReadInt32BigEndian(row[10..]) + 1) & int.MaxValue;
         var isOpen = BinaryPrimitives.ReadInt64BigEndian(row[38..]) >= 0;
         return last > batch.End - 1 || (batch.IsControl
             ? !isOpen && epoch >= batch.ProducerEpoch

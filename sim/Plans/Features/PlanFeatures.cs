@@ -20,6 +20,7 @@ internal static class PlanFeatures
         // Producers and consumers
 
         // Settings and limits
+        new("knobs", OneIn: 2, PlanKnobs.AddTo),
 
         new(Shards, OneIn: 2, static (plan, _) => PlanDraw.WithShards(plan, ShardsMax)),
 

@@ -9,16 +9,15 @@ namespace Testbed.Node.Controller;
 /// </summary>
 public static class ProducerIdBlocks
 {
-    private const int Size = 1000;
-
     public static AllocateProducerIdsResponse Respond(MetadataDraft draft, AllocateProducerIdsRequest request)
     {
         if (!BrokerEpochs.IsCurrent(draft.Image, request.BrokerId, request.BrokerEpoch))
         {
             return new AllocateProducerIdsResponse { ErrorCode = ErrorCode.StaleBrokerEpoch };
         }
-        var start = draft.Image.NextProducerId;
-        if (start > long.MaxValue - Size)
+        var size = draft.Settings.Knobs.ProducerIdsPerBlock;
+        var start = long.Max(draft.Image.NextProducerId, draft.Settings.Knobs.FirstProducerId);
+        if (start > long.MaxValue - size)
         {
             return new AllocateProducerIdsResponse { ErrorCode = ErrorCode.UnknownServerError };
         }
@@ -26,8 +25,8 @@ public static class ProducerIdBlocks
         {
             BrokerId = request.BrokerId,
             BrokerEpoch = request.BrokerEpoch,
-            NextProducerId = start + Size,
+            NextProducerId = start + size,
         });
-        return new AllocateProducerIdsResponse { ProducerIdStart = start, ProducerIdLen = Size };
+        return new AllocateProducerIdsResponse { ProducerIdStart = start, ProducerIdLen = size };
     }
 }

@@ -21,7 +21,7 @@ public static class TopicCreation
         var plan = Plan(draft.Image, draft.Settings.Topics, entry);
         if (plan.Error is null)
         {
-            draft.Add(Records(draft.Image, plan, topicId, entry));
+            draft.Add(Records(draft.Image, plan, topicId, entry, draft.Settings.Knobs.FirstLeaderEpoch));
         }
         return plan;
     }
@@ -68,7 +68,12 @@ public static class TopicCreation
 
     /// <summary>Returns the records that create the topic, in the order in which Kafka writes them.</summary>
     public static IReadOnlyList<IMetadataRecord> Records(
-        MetadataImage image, TopicCreationPlan plan, Uuid topicId, CreateTopicsRequestCreatableTopic entry)
+        MetadataImage image, TopicCreationPlan plan, Uuid topicId, CreateTopicsRequestCreatableTopic entry) =>
+        Records(image, plan, topicId, entry, epoch: 0);
+
+    private static List<IMetadataRecord> Records(
+        MetadataImage image, TopicCreationPlan plan, Uuid topicId, CreateTopicsRequestCreatableTopic entry,
+        int epoch)
     {
         var records = new List<IMetadataRecord> { new TopicRecord { Name = entry.Name, TopicId = topicId } };
         foreach (var config in entry.Configs)
@@ -83,23 +88,23 @@ public static class TopicCreation
         }
         for (var i = 0; i < plan.Assignment.Count; i++)
         {
-            records.Add(NewPartition(image, topicId, i, plan.Assignment[i]));
+            records.Add(NewPartition(image, topicId, i, plan.Assignment[i], epoch));
         }
         return records;
     }
 
     /// <summary>
     /// Builds the record of a new partition. Because the log is empty, every replica starts in the ISR unless
-    /// its broker is fenced or shutting down. The first ISR member leads in epoch 0.
+    /// its broker is fenced or shutting down. The first ISR member leads.
     /// </summary>
     internal static PartitionRecord NewPartition(
-        MetadataImage image, Uuid topicId, int index, IReadOnlyList<int> replicas)
+        MetadataImage image, Uuid topicId, int index, IReadOnlyList<int> replicas, int epoch = 0)
     {
         var isr = replicas.Where(replica => image.Broker(new NodeId(replica))!.IsActive).ToList();
         return PartitionRecords.Write(topicId, new PartitionImage(
             index,
             new NodeId(isr[0]),
-            new LeaderEpoch(0),
+            new LeaderEpoch(epoch),
             0,
             replicas,
             isr,

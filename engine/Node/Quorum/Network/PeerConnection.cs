@@ -33,6 +33,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
         IShard shard, NetworkAddress address, QuorumSettings settings, IPeerResponseSink taker)
     {
         _shard = shard;
+        _asked = shard.Knobs.FirstCorrelationId;
         _taker = taker;
         (_address, _timeoutMs) = (address, settings.Timeouts.RequestMs);
         _login = settings.Security.Sasl is { } credentials ? new SaslLogin(shard, credentials) : null;
@@ -60,7 +61,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     {
         Invariant.Assert(!HasEnded);
         var pending = new PeerRequest(call, QuorumWire.Write(call)) { CorrelationId = _asked };
-        _asked = (_asked + 1) & int.MaxValue;
+        _asked = unchecked(_asked + 1) & int.MaxValue;
         _open.Enqueue(pending);
         if (_connection is not null && _loginStep is null)
         {

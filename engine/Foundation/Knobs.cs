@@ -1,0 +1,122 @@
+using System.Runtime.CompilerServices;
+
+namespace Testbed.Foundation;
+
+/// <summary>
+/// The internal limits and first counter values that the simulator varies, so that a short run reaches the
+/// code behind them. A real node always has the usual values.
+/// </summary>
+/// <remarks>
+/// Each line gives the usual value, and then the range from which generated plans draw another. The engine
+/// must be correct with every value in that range. Plan files name the properties, so keep their names.
+/// </remarks>
+internal sealed class Knobs(IKnobChoice choice)
+{
+    private const int KiB = 1024;
+    private const int MiB = 1024 * KiB;
+
+    public static Knobs Usual { get; } = new(new UsualKnobChoice());
+
+    // Writing logs
+
+    /// <summary>
+    /// A segment holds segment.bytes, halved this often. Kafka's minimum is too large for a run.
+    /// </summary>
+    public int SegmentHalvings { get; } = choice.Of(0, 6, 11);
+
+    /// <summary>The offsets that one segment may span, because indexes store them in 31 bits.</summary>
+    public int SegmentOffsets { get; } = choice.Of(int.MaxValue, 8, 200);
+
+    public int BatchesPerWrite { get; } = choice.Of(512, 1, 4);
+
+    public int BytesPerWrite { get; } = choice.Of(8 * MiB, 1, 4 * KiB);
+
+    /// <summary>
+    /// An upper bound for the bytes between the recovery points of a log that syncs every write.
+    /// </summary>
+    public long RecoveredTailBytes { get; } = choice.Of(long.MaxValue, 500, 16 * KiB);
+
+    // Reading logs
+
+    public int IdleSegments { get; } = choice.Of(Limits.IdleSegments, 0, 3);
+
+    public long IdleIndexBytes { get; } = choice.Of(Limits.IdleIndexMaxBytes, 0, 200);
+
+    /// <summary>The batches of a segment whose positions are cached.</summary>
+    public int KnownBatches { get; } = choice.Of(64, 1, 4);
+
+    /// <summary>The separate byte ranges of a segment that are remembered as valid.</summary>
+    public int CheckedRanges { get; } = choice.Of(64, 1, 2);
+
+    /// <summary>
+    /// If a fetch's byte limit is below this value, the returned range ends at the last batch that fits.
+    /// Otherwise it may end at the last index entry that fits, which avoids reading the headers.
+    /// </summary>
+    public int ExactEndBytes { get; } = choice.Of(16 * KiB, 1, KiB);
+
+    /// <summary>The buffer for finding a single batch.</summary>
+    public int BatchSearchBytes { get; } = choice.Of(4 * KiB, 256, KiB);
+
+    /// <summary>The buffer for reading all batch headers of a segment.</summary>
+    public int SegmentWalkBytes { get; } = choice.Of(64 * KiB, 256, 2 * KiB);
+
+    // Recovering, compacting and moving logs
+
+    public int RecoveryReadBytes { get; } = choice.Of(MiB, 256, 4 * KiB);
+
+    public int TornTailReadBytes { get; } = choice.Of(64 * KiB, 256, KiB);
+
+    public int IndexRebuildBytesPerTurn { get; } = choice.Of(MiB, 1, 4 * KiB);
+
+    public int CleanerReadBytes { get; } = choice.Of(256 * KiB, 256, 4 * KiB);
+
+    public int CleanerBytesPerTurn { get; } = choice.Of(MiB, 1, 4 * KiB);
+
+    public int FileCopyBytes { get; } = choice.Of(MiB, 256, 4 * KiB);
+
+    /// <summary>A move between log directories pauses appends when this much is left to copy.</summary>
+    public int MoveLastBytes { get; } = choice.Of(MiB, 0, 4 * KiB);
+
+    public int LogsOpenedAtOnce { get; } = choice.Of(16, 1, 3);
+
+    public int TopicsOpenedTogether { get; } = choice.Of(100, 0, 2);
+
+    public int LogsFlushedAtOnce { get; } = choice.Of(16, 1, 3);
+
+    // Requests and connections
+
+    // The quorum, the controller and replication
+
+    // Groups and transactions
+
+    // Counters
+
+    public int FirstCorrelationId { get; } = choice.Of(0, int.MaxValue - 50, int.MaxValue);
+
+    /// <summary>
+    /// For producers without transactions. A broker accepts any sequence from a new producer.
+    /// </summary>
+    public int FirstSequence { get; } = choice.Of(0, int.MaxValue - 100, int.MaxValue);
+
+    public long FirstProducerId { get; } = choice.Of(0, uint.MaxValue - 3L, uint.MaxValue);
+
+    public int ProducerIdsPerBlock { get; } = choice.Of(1000, 1, 3);
+
+    /// <summary>Leader epochs never wrap, as in Kafka. These values pass the end of 16 bits.</summary>
+    public int FirstLeaderEpoch { get; } = choice.Of(0, short.MaxValue - 2, short.MaxValue);
+}
+
+/// <summary>Gives each of the <see cref="Knobs"/> its value.</summary>
+internal interface IKnobChoice
+{
+    long Of(long usual, long least, long most, [CallerMemberName] string name = "");
+
+    int Of(int usual, int least, int most, [CallerMemberName] string name = "") =>
+        (int)Of((long)usual, least, most, name);
+}
+
+/// <summary>The choice of a real node.</summary>
+internal sealed class UsualKnobChoice : IKnobChoice
+{
+    public long Of(long usual, long least, long most, string name = "") => usual;
+}

@@ -1,0 +1,77 @@
+using System;
+using System.Collections.Generic;
+using System.Collections.Immutable;
+using System.Text.Json;
+using Testbed.Foundation;
+
+namespace Testbed.Sim.Plans;
+
+/// <summary>Draws, validates and applies <see cref="Plan.Knobs"/>.</summary>
+internal static class PlanKnobs
+{
+    public static Knobs Of(Plan plan) => plan.Knobs is null ? Knobs.Usual : new Knobs(new Choice(plan));
+
+    /// <summary>
+    /// Turns a random share of the knobs, because one small limit can hide the code behind another.
+    /// </summary>
+    public static Plan AddTo(Plan plan, Prng random)
+    {
+        var quarters = (int)random.Between(1, 3);
+        foreach (var (name, knob) in Declared(plan))
+        {
+            var own = PlanDraw.Stream(plan.Seed, $"knob-{name}");
+            plan = own.Chance(quarters, 4) ? With(plan, name, knob.Range.Draw(own)) : plan;
+        }
+        return plan;
+    }
+
+    /// <summary>Turns the knob of this property, for a feature that needs it.</summary>
+    public static Plan Turn(Plan plan, string property, Prng random) =>
+        With(plan, NameOf(property), Declared(plan)[NameOf(property)].Range.Draw(random));
+
+    public static IEnumerable<string> Problems(Plan plan)
+    {
+        if (plan.Knobs is null)
+        {
+            yield break;
+        }
+        var declared = Declared(plan with { Knobs = null });
+        foreach (var (name, value) in plan.Knobs)
+        {
+            if (!declared.TryGetValue(name, out var knob))
+            {
+                yield return $"knobs: {name} is unknown; there are {string.Join(", ", declared.Keys)}.";
+            }
+            else if (value != knob.Usual && !knob.Range.Has(value))
+            {
+                yield return $"knobs: {name} must be {knob.Range}, or its usual value {knob.Usual}.";
+            }
+        }
+    }
+
+    private static Plan With(Plan plan, string name, long value) => plan with
+    {
+        Knobs = (plan.Knobs ?? ImmutableSortedDictionary<string, long>.Empty).SetItem(name, value),
+    };
+
+    private static string NameOf(string property) => JsonNamingPolicy.CamelCase.ConvertName(property);
+
+    private static SortedDictionary<string, (long Usual, NumberRange Range)> Declared(Plan plan)
+    {
+        var choice = new Choice(plan);
+        _ = new Knobs(choice);
+        return choice.Asked;
+    }
+
+    private sealed class Choice(Plan plan) : IKnobChoice
+    {
+        public SortedDictionary<string, (long Usual, NumberRange Range)> Asked { get; } =
+            new(StringComparer.Ordinal);
+
+        public long Of(long usual, long least, long most, string name = "")
+        {
+            Asked.Add(NameOf(name), (usual, new NumberRange(least, most)));
+            return plan.Knobs is { } given && given.TryGetValue(NameOf(name), out var value) ? value : usual;
+        }
+    }
+}
