@@ -50,6 +50,8 @@ public sealed class Node
     /// <summary>The replicas on this node. The table is empty before the node has booted.</summary>
     public PartitionTable Partitions => _context.Partitions;
 
+    internal bool IsStopping => _isStopping;
+
     internal Authorizer? Authorizer => _context.Security.Authorizer;
 
     /// <summary>Describes the node's state. The time is proportional to its replicas and offsets.</summary>

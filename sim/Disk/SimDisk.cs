@@ -84,6 +84,12 @@ public sealed class SimDisk
     /// <summary>The number of operations in progress or queued.</summary>
     public int UnfinishedCount => _unfinished.Count;
 
+    /// <summary>Whether a fault or an operator has ever changed a file.</summary>
+    internal bool IsTampered { get; set; }
+
+    /// <summary>Whether a fault has ever made an operation fail.</summary>
+    internal bool HasRefused { get; private set; }
+
     internal DiskTree Tree { get; private set; }
 
     /// <summary>
@@ -136,6 +142,7 @@ public sealed class SimDisk
         {
             if (bit < files[index].Length * 8)
             {
+                IsTampered = true;
                 files[index].Flip(bit / 8, (int)(bit % 8));
                 return paths[index];
             }
@@ -211,6 +218,7 @@ public sealed class SimDisk
     {
         Invariant.Assert(_node.Shard is null);
         WriteBack();
+        IsTampered = true;
         Tree.Replace(directory, copy, _world.Now);
     }
 
@@ -264,6 +272,7 @@ public sealed class SimDisk
         }
         else
         {
+            HasRefused = true;
             operation.ApplyFailure(_chance.Now);
         }
         _world.Trace.DiskDone(this, operation.Request, status, operation.Crc);

@@ -134,6 +134,9 @@ public sealed class OracleSet
     /// <summary>Null unless the plan has security.</summary>
     internal AccessOracles? Access { get; set; }
 
+    /// <summary>Null unless the simulation runs a plan with clients.</summary>
+    internal LogAudit? Audit { get; set; }
+
     internal TransactionSteps Transactions { get; }
 
     internal TransactionsEnd TransactionsEnd { get; }
@@ -166,6 +169,7 @@ public sealed class OracleSet
         _looks.Look(_world);
         _inspection.Run(_world);
         _compacted.OnRest(_world);
+        Audit?.OnRest();
         if (!_world.Damage.IsAny)
         {
             _alike.Check(_world);

@@ -78,6 +78,7 @@ internal sealed class BrokerMachine : IWork
         var tokens = _cluster.Plan.Security is null ? null : new SimTokens(shard);
         var node = new Testbed.Node.Node(shard, Settings(), tokens);
         node.Metadata.Watch(new MetadataWatcher(node.Metadata, Node.Id, _cluster.Oracles));
+        _cluster.Oracles.Audit?.Watch(Node, node, new Dictionary<string, string>(_properties));
         var problem = node.Listen();
         if (problem is null)
         {

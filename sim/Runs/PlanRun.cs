@@ -49,6 +49,7 @@ public sealed class PlanRun : IPlanRun
         });
         _oracles = OracleSet.AddTo(World, plan.IsSynced, plan.Controllers, plan.UnsyncedLimit);
         _oracles.Access = plan.Security is null ? null : new AccessOracles(World, plan);
+        _oracles.Audit = plan.Scenario is null ? LogAudit.AddTo(World, plan) : null;
         _cluster = new Cluster(World, plan, _oracles);
         _expected = new ExpectedState(World, plan, _oracles);
         _programs = new ClientPrograms(_cluster, _expected);

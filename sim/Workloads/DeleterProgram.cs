@@ -37,6 +37,7 @@ internal sealed class DeleterProgram(ClientContext client, ExpectedTopic topic, 
         client.Expected.Oracles.OnEndTold(client.LeaderOf(partition), partition, end.Offset);
         var before = random.Between(0, end.Offset.Value);
         topic.Histories[index].OnDeletedBelow(before);
+        client.Expected.Oracles.Audit?.Starts.Allow(partition, new Offset(before));
         var deleted = await _admin.DeleteRecords(partition, before, TimeoutMs);
         if (deleted.Error != ErrorCode.None)
         {

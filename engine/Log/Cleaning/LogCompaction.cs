@@ -31,6 +31,8 @@ public sealed class LogCompaction : ISegmentSwapper
     /// <summary>Whether compaction is paused while the log is copied to another log directory.</summary>
     public bool IsPaused { get; internal set; }
 
+    internal bool IsRunning => _isRunning;
+
     /// <summary>
     /// Returns the range that can be compacted now. Returns null if nothing can be compacted or an index is
     /// unreadable.

@@ -12,6 +12,8 @@ internal sealed class AsyncLock(IShard shard)
     private readonly Queue<EngineOp<bool>> _waiting = new();
     private bool _isTaken;
 
+    public bool IsTaken => _isTaken;
+
     /// <summary>
     /// Completes when the caller holds the lock. The caller must then call <see cref="End"/>.
     /// </summary>

@@ -70,7 +70,7 @@ internal static class LogPromiseRows
         PromiseRow.Oracle(
             "R1",
             "Retention deletes only written, committed records that exceed the time or size limit.",
-            "DeletionStaysInLog, RetentionOracle"),
+            "DeletionStaysInLog, RetentionOracle, StartHasReason"),
         PromiseRow.Oracle(
             "R2",
             "The log start offset never decreases, so deleted records do not reappear.",
@@ -145,5 +145,29 @@ internal static class LogPromiseRows
                 + "deleted only after the recovery point no longer covers it.",
             "LogShrinksAtItsEnds"),
         PromiseRow.Oracle("S9", "A write never lowers the written end offset.", "WrittenNeverGoesBack"),
+        PromiseRow.Oracle(
+            "log-state",
+            "A replica's segments, indexes and leader epochs are those that its batches imply.",
+            "IndexesAreOfLog"),
+        PromiseRow.Oracle(
+            "producer-state",
+            "A replica's producer state and transaction indexes are those that its batches imply.",
+            "ProducersAreOfLog"),
+        PromiseRow.Oracle(
+            "compaction",
+            "Compaction removes all obsolete records and no others, and leaves replicas the same values.",
+            "CompactionIsExact"),
+        PromiseRow.Oracle(
+            "settings",
+            "Stored batches and segments obey the settings that applied when they were written.",
+            "SettingsTakeEffect"),
+        PromiseRow.Oracle(
+            "upkeep",
+            "An idle broker applies settings, and deletes, compacts, syncs and checkpoints in time.",
+            "WorkGetsDone"),
+        PromiseRow.Oracle(
+            "needless-repair",
+            "A broker rejects or rebuilds its own files only after a fault.",
+            "RepairsHaveCauses"),
     ];
 }

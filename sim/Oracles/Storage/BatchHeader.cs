@@ -9,7 +9,7 @@ namespace Testbed.Sim.Oracles;
 /// <code>
 ///  0 base offset   8 length of the rest   12 leader epoch   16 magic   17 CRC   21 attributes
 /// 23 last offset delta   35 max timestamp   43 producer id   51 producer epoch   53 base sequence
-/// 57 record count
+/// 57 record count   27 base timestamp
 /// </code>
 /// </summary>
 internal readonly record struct BatchHeader(
@@ -26,8 +26,11 @@ internal readonly record struct BatchHeader(
     private const int UncountedBytes = 12;
     private const int FormatPosition = 16;
     private const int Format = 2;
+    private const int CodecBits = 0x07;
+    private const int AppendTimeBit = 0x08;
     private const int TransactionalBit = 0x10;
     private const int ControlBit = 0x20;
+    private const int HorizonBit = 0x40;
 
     /// <summary>The position of the first byte that the checksum covers.</summary>
     public const int CrcStart = 21;
@@ -38,6 +41,19 @@ internal readonly record struct BatchHeader(
     public bool IsTransactional => (Attributes & TransactionalBit) != 0;
 
     public bool IsControl => (Attributes & ControlBit) != 0;
+
+    public int Codec => Attributes & CodecBits;
+
+    public bool HasAppendTime => (Attributes & AppendTimeBit) != 0;
+
+    public long MaxTimestampMs { get; private init; }
+
+    /// <summary>
+    /// The delete horizon, which takes the place of the base timestamp; null if there is none.
+    /// </summary>
+    public long? HorizonMs => (Attributes & HorizonBit) != 0 ? BaseTimestampMs : null;
+
+    private long BaseTimestampMs { get; init; }
 
     private short Attributes { get; init; }
 
@@ -79,6 +95,8 @@ internal readonly record struct BatchHeader(
                 BinaryPrimitives.ReadInt32BigEndian(bytes[53..]))
             {
                 Attributes = BinaryPrimitives.ReadInt16BigEndian(bytes[CrcStart..]),
+                BaseTimestampMs = BinaryPrimitives.ReadInt64BigEndian(bytes[27..]),
+                MaxTimestampMs = BinaryPrimitives.ReadInt64BigEndian(bytes[35..]),
                 RecordsCount = BinaryPrimitives.ReadInt32BigEndian(bytes[57..]),
             };
     }

@@ -1,0 +1,144 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Compares a compacted segment with the segments that it is about to replace. Each removal needs a reason,
+/// and all else must stay as it was. This covers every topic, also those that no client reads.
+/// </summary>
+internal sealed class CompactionIsExact
+{
+    public const string PromiseId = "compaction";
+
+    private readonly AuditedReplica _replica;
+    private readonly DiskSegment _cleaned;
+    private readonly List<DiskSegment> _segments;
+    private readonly ImpliedState _implied;
+    private readonly Dictionary<ulong, DiskRecord> _newest;
+    private readonly Offset _decidedEnd;
+
+    public CompactionIsExact(AuditedReplica replica, DiskSegment cleaned)
+    {
+        (_replica, _cleaned, _segments) = (replica, cleaned, replica.Segments());
+        _implied = new ImpliedState(_segments.SelectMany(static segment => segment.Batches));
+        _decidedEnd = Offset.Min(_segments[^1].Base, replica.Partition.LastStableOffset);
+        _newest = _implied.NewestBelow(_decidedEnd);
+    }
+
+    /// <summary>Finds a record that a finished compaction should have removed.</summary>
+    public static string? Leftover(AuditedReplica replica, Offset cleanedEnd)
+    {
+        var implied = new ImpliedState(replica.Batches());
+        var newest = implied.NewestBelow(cleanedEnd);
+        return implied.Records.TakeWhile(record => record.Offset < cleanedEnd)
+            .Where(record => record.Offset >= replica.Log.StartOffset
+                && (record.Key is not { } key || newest[key].Offset > record.Offset))
+            .Select(record => $"compaction up to {cleanedEnd} has kept the obsolete offset {record.Offset}")
+            .FirstOrDefault();
+    }
+
+    /// <summary>Finds a key whose value differs between two replicas that have caught up.</summary>
+    public static string? Difference(AuditedReplica replica, AuditedReplica other)
+    {
+        var start = Offset.Max(replica.Log.StartOffset, other.Log.StartOffset);
+        var end = replica.Log.EndOffset;
+        var implied = new ImpliedState(replica.Batches());
+        var (ours, theirs) = (implied.NewestBelow(end), new ImpliedState(other.Batches()).NewestBelow(end));
+        return implied.Records
+            .Where(record => record is { Key: { } key, IsTombstone: false } && record.Offset >= start
+                && ours[key] == record && theirs.GetValueOrDefault(key) != record)
+            .Select(record => $"offset {record.Offset} has a key's value, but not on node {other.Machine.Id}")
+            .FirstOrDefault();
+    }
+
+    public IEnumerable<string> Problems()
+    {
+        if (!_replica.Settings.Exists(static settings => settings.IsCompacted))
+        {
+            yield return "the log is compacted against its cleanup.policy";
+        }
+        if (_cleaned.End > _decidedEnd)
+        {
+            yield return $"compaction has reached {_cleaned.End}, but must stop at {_decidedEnd}";
+        }
+        var sources = _segments.FindAll(one => one.Base >= _cleaned.Base && one.Base < _cleaned.End);
+        if (sources.Count > 1 && sources.Sum(static one => one.SizeBytes) > _replica.Settings.Max(
+            settings => settings.SegmentBytes >> _replica.World.Options.Knobs.SegmentHalvings))
+        {
+            yield return $"compaction merges more than segment.bytes into segment {_cleaned.Base}";
+        }
+        var kept = _cleaned.Batches.ToDictionary(static batch => batch.Base);
+        foreach (var old in sources.SelectMany(static source => source.Batches))
+        {
+            var problem = kept.Remove(old.Base, out var now) ? OfKept(old, now) : OfDropped(old);
+            if (problem is not null)
+            {
+                yield return $"compaction of the batch at {old.Base} {problem}";
+            }
+        }
+    }
+
+    private string? OfDropped(DiskBatch old)
+    {
+        if (old.End > _cleaned.End)
+        {
+            return "drops it, although recovery needs the end of the new segment";
+        }
+        var isLast = _replica.Log.Producers.Find(new ProducerId(old.Header.Producer)) is { } state
+            && (state.BatchCount > 0 ? state.Last.EndOffset == old.End
+                : _implied.Producers[old.Header.Producer].Last == old);
+        return isLast ? "drops the last batch of an active producer" : OfRemoved(old, old.Records);
+    }
+
+    private string? OfKept(DiskBatch old, DiskBatch now)
+    {
+        var (before, after) = (old.Header, now.Header);
+        if (before == after)
+        {
+            return OfHorizon(before, old);
+        }
+        if (Identity(before) != Identity(after) || now.Records.Except(old.Records).Any()
+            || (now.Records.Count > 0 && before.Codec != after.Codec)
+            || after.MaxTimestampMs
+                != (now.Records.Max(static record => (long?)record.TimestampMs) ?? before.MaxTimestampMs))
+        {
+            return "changes its header or a record";
+        }
+        return OfHorizon(before, now) ?? OfRemoved(old, old.Records.Except(now.Records));
+
+        static (Offset, int, long, short, int, bool, bool, bool) Identity(BatchHeader it) => (
+            it.End, it.Epoch, it.Producer, it.ProducerEpoch, it.Sequence, it.IsTransactional, it.IsControl,
+            it.HasAppendTime);
+    }
+
+    /// <summary>
+    /// The first compaction of a tombstone sets its delete horizon, and later ones keep it.
+    /// </summary>
+    private string? OfHorizon(BatchHeader before, DiskBatch now)
+    {
+        var horizonMs = now.Header.HorizonMs;
+        if (before.HorizonMs is not null || now.Records.Count == 0)
+        {
+            return now.Records.Count > 0 && horizonMs != before.HorizonMs ? "moves its delete horizon" : null;
+        }
+        var leftMs = horizonMs - _replica.Machine.WallMsMax;
+        var isRight = leftMs is null
+            ? !now.Records.Exists(static record => record.IsTombstone)
+            : _replica.Settings.Exists(settings => leftMs <= settings.DeleteRetentionMs
+                && leftMs >= settings.DeleteRetentionMs - _replica.WallMsSinceAtMost(_replica.NotCleaningAt));
+        return isRight ? null : "does not set its delete horizon by delete.retention.ms";
+    }
+
+    private string? OfRemoved(DiskBatch old, IEnumerable<DiskRecord> removed)
+    {
+        var isExpired = old.Header.HorizonMs <= _replica.Machine.WallMsMax;
+        return removed
+            .Where(record => !_implied.IsAborted(old) && record.Key is { } key
+                && !(isExpired && (record.IsTombstone || old.IsMarker))
+                && (old.IsMarker || _newest.GetValueOrDefault(key).Offset <= record.Offset))
+            .Select(static record => $"removes offset {record.Offset}, which is neither obsolete nor expired")
+            .FirstOrDefault();
+    }
+}

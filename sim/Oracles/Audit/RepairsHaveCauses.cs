@@ -1,0 +1,50 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Checks that a broker finds its own files unusable only after a fault. It rebuilds such files without an
+/// error, which would hide a mistake in the code that writes or reads them.
+/// </summary>
+internal sealed class RepairsHaveCauses(World world)
+{
+    public const string PromiseId = "needless-repair";
+
+    private readonly HashSet<NodeId> _missedFile = [];    // a deletion can overtake a reader
+    private readonly HashSet<NodeId> _truncated = [];
+
+    public void OnDiskDone(SimDisk disk, in DiskRequest request, IoStatus status)
+    {
+        if (request.Kind == DiskRequestKind.Open && status == IoStatus.NotFound
+            && (request.HasSuffix("index") || request.HasSuffix(".snapshot")))
+        {
+            _missedFile.Add(disk.Node);
+        }
+        if (request.Kind == DiskRequestKind.Truncate)
+        {
+            _truncated.Add(disk.Node);
+        }
+    }
+
+    public void OnMark(NodeId node, string name)
+    {
+        var needsFault = name switch
+        {
+            "checkpoint-refused" or "clean-stop-not-believed" or "cleaning-meets-damage"
+                or "cleaning-fails-on-disk" or "epochs-read-from-log" or "older-copy-opened" => true,
+            "snapshot-refused" => !_missedFile.Contains(node),
+            "index-rebuilt" or "aborted-index-refused" or "aborted-index-corrected" =>
+                !_missedFile.Contains(node) && !_truncated.Contains(node)
+                && world.Node(node).Incarnation == 1,
+            _ => false,
+        };
+        if (needsFault && !world.Damage.IsAny
+            && !world.Node(node).Disks.Any(static disk => disk.IsTampered || disk.HasRefused))
+        {
+            world.Fail(new BrokenPromise(PromiseId, $"no fault explains the mark {name}"), node);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using System.Collections.Generic;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Wire.Records;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>The facts about a replica that its files do not show. They outlast restarts.</summary>
+internal sealed class ReplicaPast
+{
+    private readonly Dictionary<(Offset Base, uint Crc), AppendTerms> _appends = [];
+
+    /// <summary>The segments below the log start offset. Producer snapshots still cover them.</summary>
+    public SortedList<Offset, DiskSegment> Deleted { get; } = [];
+
+    /// <summary>Segments below this offset may have been written by compaction.</summary>
+    public Offset RewrittenEnd { get; set; }
+
+    /// <summary>The lowest producer.id.expiration.ms that the replica has had.</summary>
+    public long ExpirationMsMin { get; set; } = long.MaxValue;
+
+    public void OnAppended(in BatchAppended batch, AppendTerms terms) =>
+        _appends[(batch.BaseOffset, batch.Crc)] = terms;
+
+    /// <summary>Returns null for a batch that this replica's compaction has changed.</summary>
+    public AppendTerms? TermsOf(DiskBatch batch) =>
+        _appends.GetValueOrDefault((batch.Base, batch.Header.Crc));
+}
+
+/// <summary>The time and the settings of an append. Only a leader has rules for produced batches.</summary>
+internal sealed record AppendTerms(Instant At, LogSettings Settings, ProduceRules? Rules);
