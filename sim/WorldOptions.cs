@@ -47,6 +47,9 @@ public sealed record WorldOptions
 
     internal Knobs Knobs { get; init; } = Knobs.Usual;
 
+    /// <summary>Whether a run is long enough for brokers to forget idle producers.</summary>
+    internal bool MayExpireProducers { get; init; }
+
     /// <summary>Different iteration counts still give different keys.</summary>
     internal int KeyRounds(int iterations) =>
         HasCheapKeys ? Math.Max(1, iterations - ScramMechanism.IterationsMin + 2) : iterations;

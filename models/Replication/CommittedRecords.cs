@@ -20,6 +20,9 @@ internal sealed class CommittedRecords(SortedList<int, TracedReplica> replicas)
 
     public bool IsCompacted { get; set; }
 
+    /// <summary>Sets the offset at which the new partition starts.</summary>
+    public void BeginAt(Offset start) => _log.EndAt(start);
+
     /// <summary>
     /// Whether to ignore commits in this epoch, because it precedes an unclean election or that election's
     /// leader has not taken over yet.

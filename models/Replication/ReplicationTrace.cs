@@ -40,6 +40,7 @@ public sealed class ReplicationTrace
     private readonly Dictionary<LeaderEpoch, TracedTerm> _terms = [];
     private readonly CommittedRecords _committed;
     private PartitionDecision? _decision;
+    private bool _wasOpened;
 
     public ReplicationTrace() => _committed = new CommittedRecords(_replicas);
 
@@ -213,6 +214,11 @@ public sealed class ReplicationTrace
     public BrokenPromise? OnRestarted(NodeId node, Offset start, Offset end)
     {
         var replica = Replica(node);
+        if (!_wasOpened && start > Committed)
+        {
+            _committed.BeginAt(start);
+        }
+        _wasOpened = true;
         replica.Restart();
         Cover(replica, start, end);
         replica.Written = end;

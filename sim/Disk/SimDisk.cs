@@ -239,6 +239,20 @@ public sealed class SimDisk
         Tree = new DiskTree(_index, IgnoresCase);
     }
 
+    /// <summary>Replaces a file, or deletes it if the bytes are null. The node must be down.</summary>
+    internal void Tamper(string path, byte[]? bytes)
+    {
+        WriteBack();
+        IsTampered = true;
+        var (directory, name) = (Tree.FindDirectory(DiskTree.ParentOf(path))!, DiskTree.NameOf(path));
+        directory.Live.Remove(name);
+        directory.Durable.Remove(name);
+        if (bytes is not null)
+        {
+            Tree.Put(directory, name, bytes);
+        }
+    }
+
     internal void OnSyncFailed()
     {
         FailedSyncs++;

@@ -15,6 +15,8 @@ namespace Testbed.Sim.Plans;
 [JsonDerivedType(typeof(ReassignerPlan), "reassigner")]
 [JsonDerivedType(typeof(MoverPlan), "mover")]
 [JsonDerivedType(typeof(TunerPlan), "tuner")]
+[JsonDerivedType(typeof(ReconfigurerPlan), "reconfigurer")]
+[JsonDerivedType(typeof(ChurnerPlan), "churner")]
 [JsonDerivedType(typeof(StaleLeaderPlan), "stale-leader")]
 [JsonDerivedType(typeof(StrangerPlan), "stranger")]
 [JsonDerivedType(typeof(TransactionalProducerPlan), "transactional-producer")]

@@ -23,6 +23,8 @@ public sealed record Plan
     /// <summary>The largest cluster size, counting brokers and controllers.</summary>
     public const int NodesMax = 7;
 
+    internal const string ProducerExpiration = "producer.id.expiration.ms";
+
     public int Version { get; init; } = CurrentVersion;
 
     /// <summary>Seeds all randomness of the run, such as delays, torn sectors and record contents.</summary>
@@ -94,6 +96,16 @@ public sealed record Plan
     /// </summary>
     internal bool IsRecreated(TopicPlan topic) =>
         Clients.Any(client => client is TopicLifePlan && client.Topic == topic.Name);
+
+    /// <summary>Whether churners use the topic. Its records are not in the clients' histories.</summary>
+    internal bool IsChurned(TopicPlan topic) =>
+        Clients.Any(client => client is ChurnerPlan && client.Topic == topic.Name);
+
+    internal bool HasOnlyChurn => Topics.All(IsChurned);
+
+    /// <summary>Whether brokers may forget a producer, and then store its retry a second time.</summary>
+    internal bool MayExpireProducers => Nodes.Any(static it => it.Settings.ContainsKey(ProducerExpiration))
+        || Clients.OfType<ReconfigurerPlan>().Any(static it => it.Choices.ContainsKey(ProducerExpiration));
 
     /// <summary>Whether tenants use the topic. Its records are not in the clients' histories.</summary>
     internal bool IsOfTenants(TopicPlan topic) =>

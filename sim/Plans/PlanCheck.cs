@@ -13,6 +13,7 @@ internal static class PlanCheck
 
     private const int BrokerIdMax = 100;
     private const int PartitionsMax = 1_000;
+    private const long FirstOffsetMax = 1L << 53;
     private const long DurationMsMax = 30L * 24 * 3_600_000;
 
     /// <exception cref="PlanException">
@@ -41,6 +42,8 @@ internal static class PlanCheck
         .. WorldCheck.Problems(plan), .. SettingsCheck.Problems(plan), .. TransactionCheck.Problems(plan),
         .. SecurityCheck.Problems(plan),
         .. PlanKnobs.Problems(plan),
+        .. plan.Clients.OfType<ChurnerPlan>().SelectMany(client => client.Problems(plan)),
+        .. plan.Clients.OfType<ReconfigurerPlan>().SelectMany(static client => client.Problems()),
     ];
 
     private static IEnumerable<string> OfShape(Plan plan)
@@ -109,11 +112,16 @@ internal static class PlanCheck
             {
                 yield return $"topics: {topic.Name} needs 1..{brokers} replicas, at most one per broker.";
             }
-            if (topic.Partitions is < 1 or > PartitionsMax || (topic.IsCompacted && topic.Partitions > 1))
+            if (topic.FirstOffset is < 0 or > FirstOffsetMax)
+            {
+                yield return $"topics: {topic.Name} needs a firstOffset of 0..{FirstOffsetMax}.";
+            }
+            var isKeyed = topic.IsCompacted && !plan.IsChurned(topic);
+            if (topic.Partitions is < 1 or > PartitionsMax || (isKeyed && topic.Partitions > 1))
             {
                 yield return $"topics: {topic.Name} needs 1..{PartitionsMax} partitions, 1 when compacted.";
             }
-            if (topic.IsCompacted && topic.IsDeleted)
+            if (isKeyed && topic.IsDeleted)
             {
                 yield return $"topics: {topic.Name} must have cleanup.policy compact or delete, not both.";
             }
@@ -132,7 +140,7 @@ internal static class PlanCheck
             }
             var topic = plan.Topics.FirstOrDefault(topic => topic.Name == client.Topic);
             if (topic is not null && client is not (OperatorPlan or TransactionalPlan or CommittedReaderPlan)
-                && topic.IsCompacted != client is KeyedProducerPlan)
+                && client is not ChurnerPlan && topic.IsCompacted != client is KeyedProducerPlan)
             {
                 yield return $"clients: {client.Id}: compacted topics need keyed producers or transactions.";
             }

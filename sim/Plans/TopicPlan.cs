@@ -17,6 +17,10 @@ public sealed record TopicPlan
 
     public int Replicas { get; init; } = 1;
 
+    /// <summary>The offset at which each partition starts, as if earlier records had been deleted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long FirstOffset { get; init; }
+
     /// <summary>Settings that differ from the defaults.</summary>
     public ImmutableSortedDictionary<string, string> Configs { get; init; } =
         ImmutableSortedDictionary<string, string>.Empty;

@@ -41,6 +41,7 @@ public sealed class PlanRun : IPlanRun
             WallOffsetMsMax = 0,
             HasCheapKeys = true,
             Knobs = PlanKnobs.Of(plan),
+            MayExpireProducers = plan.MayExpireProducers,
             PostDelayTicksMax = plan.PostDelayTicksMax,
             Network = plan.Network,
             Disk = plan.Disk,
@@ -52,6 +53,7 @@ public sealed class PlanRun : IPlanRun
         _oracles.Audit = plan.Scenario is null ? LogAudit.AddTo(World, plan) : null;
         _cluster = new Cluster(World, plan, _oracles);
         _expected = new ExpectedState(World, plan, _oracles);
+        FirstOffsets.AddTo(World, plan, _expected);
         _programs = new ClientPrograms(_cluster, _expected);
         Faults = new FaultInjector(_cluster);
         _cluster.Damaged = OnDamaged;
@@ -124,6 +126,8 @@ public sealed class PlanRun : IPlanRun
     {
         var workers = IdsOf(static client => client is ProducerPlan or TunerPlan or TransactionalPlan);
         Converge(workers, _expected.Done.Contains, "a client did not finish its pending work", deadline);
+        var churners = IdsOf(static client => client is ChurnerPlan);
+        Converge(churners, _expected.Done.Contains, "a churner did not finish", deadline);
         AwaitTransactions(deadline);
         var consumers = IdsOf(static one => one is ConsumerPlan or GroupMemberPlan or CommittedReaderPlan);
         Converge(consumers, IsCaughtUp, "a consumer did not catch up", deadline);
@@ -132,7 +136,8 @@ public sealed class PlanRun : IPlanRun
             return;
         }
         var readers = new List<int>();
-        foreach (var topic in _plan.Topics.Where(one => !_plan.IsRecreated(one) && !_plan.IsOfTenants(one)))
+        foreach (var topic in _plan.Topics.Where(
+            one => !_plan.IsRecreated(one) && !_plan.IsOfTenants(one) && !_plan.IsChurned(one)))
         {
             var id = PlanCheck.FirstReader + readers.Count;
             readers.Add(id);

@@ -49,6 +49,12 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
             case TunerPlan plan:
                 _ = new TunerProgram(Context(shard), Operated(plan), plan).Run();
                 break;
+            case ReconfigurerPlan plan:
+                _ = new ReconfigurerProgram(Context(shard), plan, cluster.Plan).Run();
+                break;
+            case ChurnerPlan plan:
+                _ = new ChurnerProgram(Context(shard), expected.Topic(plan.Topic), plan).Run();
+                break;
             case StaleLeaderPlan plan:
                 _ = new StaleLeaderProgram(
                     Context(shard), expected.Topic(plan.Topic), plan, cluster.ControllerAddresses).Run();

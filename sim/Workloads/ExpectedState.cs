@@ -135,6 +135,8 @@ public sealed class ExpectedState
     /// <summary>Returns null for topics that the plan does not list.</summary>
     internal ExpectedTopic? Find(string name) => _topics.GetValueOrDefault(name);
 
+    internal bool IsChurned(TopicPlan topic) => _plan.IsChurned(topic);
+
     /// <summary>
     /// Returns the offset below which records may be missing, because of DeleteRecords or retention. Includes
     /// deletions that a broker has not reported yet.

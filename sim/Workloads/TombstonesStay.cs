@@ -55,7 +55,7 @@ internal sealed class TombstonesStay(ExpectedState expected) : IOracle
         var knownMs = world.Now.MsSince(passedAfter);
         var longestMs = knownMs + knownMs * NodeClock.DriftPpmMax / 1_000_000 + 1
             + BrokerWallClocks.SpreadMs(world);
-        if (longestMs < retentionMs)
+        if (longestMs < retentionMs && !expected.IsChurned(topic))
         {
             var words = $"{tombstone.Partition}: a tombstone must stay {retentionMs} ms after compaction: "
                 + $"offset {tombstone.Offset} was removed after {longestMs} ms at most";

@@ -28,6 +28,8 @@ public sealed class SettingRule
 
     public static SettingRule Anything { get; } = new(null, null, null, [], "anything");
 
+    internal IReadOnlyList<string> AllowedWords => _allowedWords;
+
     private StringComparer Comparer { get; init; } = StringComparer.Ordinal;
 
     /// <summary>The lowest number that is allowed; null when only the type sets a limit.</summary>

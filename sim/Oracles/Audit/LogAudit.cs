@@ -84,8 +84,12 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
             case LogTruncated log:
                 OnRebuilt(node, log.Partition, log.EndOffset);
                 break;
-            case LogStartMoved log when Find(node, log.Partition) is { } replica:
-                CheckStart(replica, replica.Segments(), log.StartOffset);
+            case LogStartMoved log:
+                _repairs.OnStartMoved(node);
+                if (Find(node, log.Partition) is { } moved)
+                {
+                    CheckStart(moved, moved.Segments(), log.StartOffset);
+                }
                 break;
             case CleanedSegmentWritten log:
                 OnCleaned(node, log);

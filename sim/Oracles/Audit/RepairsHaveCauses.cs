@@ -15,6 +15,10 @@ internal sealed class RepairsHaveCauses(World world)
 
     private readonly HashSet<NodeId> _missedFile = [];    // a deletion can overtake a reader
     private readonly HashSet<NodeId> _truncated = [];
+    private readonly HashSet<NodeId> _deleting = [];
+
+    /// <summary>A crash may bring back deleted records whose leader epochs were already dropped.</summary>
+    public void OnStartMoved(NodeId node) => _deleting.Add(node);
 
     public void OnDiskDone(SimDisk disk, in DiskRequest request, IoStatus status)
     {
@@ -34,9 +38,10 @@ internal sealed class RepairsHaveCauses(World world)
         var needsFault = name switch
         {
             "checkpoint-refused" or "clean-stop-not-believed" or "cleaning-meets-damage"
-                or "cleaning-fails-on-disk" or "epochs-read-from-log" or "older-copy-opened" => true,
+                or "cleaning-fails-on-disk" or "older-copy-opened" => true,
+            "epochs-read-from-log" => !_deleting.Contains(node),
             "snapshot-refused" => !_missedFile.Contains(node),
-            "index-rebuilt" or "aborted-index-refused" or "aborted-index-corrected" =>
+            "index-rebuilt" or "aborted-index-refused" =>
                 !_missedFile.Contains(node) && !_truncated.Contains(node)
                 && world.Node(node).Incarnation == 1,
             _ => false,

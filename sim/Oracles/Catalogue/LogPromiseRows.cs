@@ -28,7 +28,7 @@ internal static class LogPromiseRows
             "L6",
             "Log start offset <= last stable offset <= high watermark <= log end offset.",
             "OffsetsInOrder"),
-        PromiseRow.Tests("L7", "An index lookup gives the same result as a full scan.", "LogModelTests"),
+        PromiseRow.Oracle("L7", "An index lookup gives the same result as a full scan.", "ChurnReader"),
         PromiseRow.Clients("L8", "A batch whose append failed is never seen.", "aborted-read"),
         PromiseRow.Oracle(
             "L9",

@@ -84,7 +84,8 @@ public sealed class LogInspection : IOracle, IDiskWatcher
             return;    // segments may overlap during a swap; a restored copy may hold records since removed
         }
         var isCompacted = _compacted.Contains(partition.ToString());
-        var reading = new LogReading(partition, Of(node, partition), isCompacted);
+        var reading = new LogReading(
+            partition, Of(node, partition), isCompacted, world.Options.MayExpireProducers);
         foreach (var (file, found) in directory.Live)
         {
             if (SegmentNames.Read(file, SegmentNames.Suffix) is { } first

@@ -6,12 +6,14 @@ using Testbed.Node.Coordinators;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>Reads the segments of one log in order, and runs all checks on each batch.</summary>
-internal sealed class LogReading(TopicPartition partition, AppendedBatches appended, bool isCompacted)
+internal sealed class LogReading(
+    TopicPartition partition, AppendedBatches appended, bool isCompacted, bool mayExpireProducers)
 {
     private readonly IReadOnlyList<IStoredPromise> _promises =
     [
         new StoredIsSound(), new SegmentsFollow(), new StoredEpochsRise(), new StoredIsAppended(),
-        new SurvivorsKeepPlaces(), new SequencesHaveNoGap(partition.Topic == GroupCoordinator.Topic),
+        new SurvivorsKeepPlaces(), .. mayExpireProducers ? []
+            : new[] { new SequencesHaveNoGap(partition.Topic == GroupCoordinator.Topic) },
     ];
 
     private readonly StoredSum _sum = new();

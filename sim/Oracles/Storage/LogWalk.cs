@@ -43,15 +43,22 @@ internal sealed class LogWalk(SimNode node, string name, bool isDurable)
         {
             Enter(names, SegmentNames.Find(names, End));
         }
-        while (_segment is not null && WalkSegment() && End <= wanted && HasNext(names))
+        while (_segment is not null && WalkSegment() && End <= wanted && Next(names) is { } next)
         {
-            Enter(names, SegmentNames.Of(End));
+            Enter(names, next);
         }
         return true;
     }
 
-    private bool HasNext(OrderedMap<string, DiskNode> names) =>
-        names.TryGetValue(SegmentNames.Of(End), out var next) && !ReferenceEquals(next, _segment);
+    /// <summary>
+    /// Prefers a compacted segment, because the segments that it replaces vanish one by one.
+    /// </summary>
+    private string? Next(OrderedMap<string, DiskNode> names)
+    {
+        var plain = SegmentNames.Of(End);
+        var file = names.ContainsKey($"{plain}.swap") ? $"{plain}.swap" : plain;
+        return names.TryGetValue(file, out var next) && !ReferenceEquals(next, _segment) ? file : null;
+    }
 
     private void Enter(OrderedMap<string, DiskNode> names, string? segment)
     {

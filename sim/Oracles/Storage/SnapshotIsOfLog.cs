@@ -33,7 +33,7 @@ internal sealed class SnapshotIsOfLog : IDiskWatcher
             && request.Path.EndsWith(Suffix + Draft, StringComparison.Ordinal)
             && request.Path[..^Draft.Length] is var path
             && SegmentNames.Read(DiskTree.NameOf(path), Suffix) is { } end
-            && !world.Damage.Has(disk)
+            && !world.Options.MayExpireProducers && !world.Damage.Has(disk)
             && Judge(disk, path, end) is { } problem)
         {
             var words = $"a producer snapshot does not match the log: {path} {problem}";

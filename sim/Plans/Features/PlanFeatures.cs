@@ -20,6 +20,13 @@ internal static class PlanFeatures
         // Producers and consumers
 
         // Settings and limits
+        new("only-churn", OneIn: 10, ChurnDraw.Replace) { NeedsTransactions = true },
+        new("churn", OneIn: 5, ChurnDraw.AddTo) { Marks = [new("client.read-compared-with-files", 500)] },
+        new("extreme-settings", OneIn: 3, SettingsDraw.AddExtremes) { Marks = [new("key-map-full", 1_000)] },
+        new("dynamic-settings", OneIn: 4, SettingsDraw.AddChanges)
+        {
+            Marks = [new("client.broker-reconfigured", 500)],
+        },
         new("knobs", OneIn: 2, PlanKnobs.AddTo),
 
         new(Shards, OneIn: 2, static (plan, _) => PlanDraw.WithShards(plan, ShardsMax)),

@@ -1,0 +1,138 @@
+using System;
+using System.Collections.Generic;
+using System.Collections.Immutable;
+using System.Linq;
+using System.Text.Json.Serialization;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Sim.Oracles;
+using Testbed.Sim.Plans;
+
+namespace Testbed.Sim.Faults;
+
+/// <summary>
+/// A node is stopped, and files that it can rebuild from its segments are deleted or spoiled. No record is
+/// lost.
+/// </summary>
+/// <param name="Node">The affected node.</param>
+/// <param name="Suffix">The newest files with this suffix in each directory are affected.</param>
+/// <param name="Harm">What happens to each file: delete, cut, flip or pad.</param>
+/// <param name="StopMs">The time from the shutdown request until the process is killed.</param>
+/// <param name="DownMs">How long the node stays down.</param>
+internal sealed record SpoiledFiles(int Node, string Suffix, FileHarm Harm, long StopMs, long DownMs) : Fault
+{
+    public const string Named = "spoiled-files";
+
+    private const int FirstId = 4_100;
+    private const int PaddingBytes = 48;    // whole entries of both indexes
+
+    /// <summary>The suffixes, each with the harms that a broker can notice or need not notice.</summary>
+    private static ImmutableArray<(string Suffix, FileHarm First, FileHarm Last)> Harmless { get; } =
+    [
+        (".index", FileHarm.Delete, FileHarm.Flip),
+        (".timeindex", FileHarm.Delete, FileHarm.Pad),
+        (".txnindex", FileHarm.Delete, FileHarm.Pad),
+        ("index", FileHarm.Delete, FileHarm.Delete),
+        (".txncrc", FileHarm.Cut, FileHarm.Flip),
+        (".snapshot", FileHarm.Cut, FileHarm.Flip),
+        (LeaderEpochCheckpoint.FileName, FileHarm.Delete, FileHarm.Cut),
+        (OffsetCheckpoint.RecoveryPointFile, FileHarm.Delete, FileHarm.Delete),
+        (OffsetCheckpoint.CleanerFile, FileHarm.Delete, FileHarm.Delete),
+        (GapMarker.FileName, FileHarm.Delete, FileHarm.Delete),
+    ];
+
+    internal override string Kind => Named;
+
+    internal override IReadOnlyList<int> Nodes => [Node];
+
+    internal static Fault Draw(FaultDraw draw)
+    {
+        var (suffix, first, last) = Harmless[draw.Random.Below(Harmless.Length)];
+        return new SpoiledFiles(
+            draw.Broker(), suffix, (FileHarm)draw.Random.Between((int)first, (int)last),
+            draw.Random.Chance(1, 2) ? 1 : draw.Random.Between(1, 1_000), draw.Random.Between(1, 200));
+    }
+
+    /// <summary>Adds a few of these faults, late enough for the files to exist.</summary>
+    internal static Plan AddTo(Plan plan, Prng random)
+    {
+        var brokers = plan.Nodes.Where(static node => node.IsBroker).Select(static node => node.Id);
+        var draw = new FaultDraw(random, [.. brokers], [], [], lastingMsMax: 1);
+        var added = Enumerable.Range(FirstId, (int)random.Between(1, 4)).Select(
+            id => Draw(draw) with { Id = id, AtMs = random.Between(plan.DurationMs / 3, plan.DurationMs) });
+        return plan with { Faults = [.. plan.Faults.Concat(added).OrderBy(static fault => fault.AtMs)] };
+    }
+
+    internal override void Begin(FaultInjector scene)
+    {
+        scene.Cluster.Machine(Node).BeginStop();
+        scene.EndAfter(this, StopMs, () =>
+        {
+            var machine = scene.Node(Node);
+            if (machine.Shard is not null)
+            {
+                scene.Cluster.Crash(machine, CrashKind.Process);
+                var random = scene.World.Stream(Named, Id);
+                foreach (var disk in machine.Disks.Where(static it => !it.HasFailedSync && !it.IsSyncLying))
+                {
+                    Spoil(disk, random);
+                }
+                scene.EndAfter(this, DownMs, () => scene.Start(machine));
+            }
+        });
+    }
+
+    private void Spoil(SimDisk disk, Prng random)
+    {
+        var files = disk.FilePaths().Where(path => path.EndsWith(Suffix, StringComparison.Ordinal));
+        foreach (var folder in files.Select(DiskTree.ParentOf).Distinct())
+        {
+            // Recovery rewrites the snapshots that follow the newest valid one, so the newest files are hit.
+            var own = files.Where(path => DiskTree.ParentOf(path) == folder && MayHit(disk, path)).ToList();
+            foreach (var path in own.Skip(random.Below(int.Max(own.Count, 1))))
+            {
+                disk.Tamper(path, Spoiled(disk.Contents(path)!, random));
+            }
+        }
+    }
+
+    /// <summary>
+    /// Spares the snapshots of deleted records, and transaction indexes whose loss no checksum file reveals.
+    /// </summary>
+    private static bool MayHit(SimDisk disk, string path) =>
+        SegmentNames.Read(DiskTree.NameOf(path), ".snapshot") is { } at
+            ? disk.Tree.FindDirectory(DiskTree.ParentOf(path))!.Live.Keys
+                .Any(name => SegmentNames.Read(name, SegmentNames.Suffix) < at)
+            : disk.Tree.Find(path.Replace(".txnindex", ".txncrc", StringComparison.Ordinal)) is not null;
+
+    private byte[]? Spoiled(byte[] bytes, Prng random)
+    {
+        if (Harm == FileHarm.Flip && bytes.Length > 0)
+        {
+            bytes[random.Below(bytes.Length)] ^= (byte)(1 << random.Below(8));
+        }
+        return Harm switch
+        {
+            FileHarm.Delete => null,
+            FileHarm.Cut => bytes[..int.Max(0, bytes.Length - 1)],
+            FileHarm.Pad => [.. bytes, .. new byte[PaddingBytes]],
+            _ => bytes,
+        };
+    }
+}
+
+/// <summary>What <see cref="SpoiledFiles"/> does to a file.</summary>
+[JsonConverter(typeof(KebabCase<FileHarm>))]
+internal enum FileHarm
+{
+    Delete,
+
+    /// <summary>Removes the last byte.</summary>
+    Cut,
+
+    /// <summary>Appends zeros, as Kafka does to the indexes of an active segment.</summary>
+    Pad,
+
+    /// <summary>Flips one bit.</summary>
+    Flip,
+}

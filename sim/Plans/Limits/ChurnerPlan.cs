@@ -1,0 +1,49 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Text.Json.Serialization;
+using Testbed.Compression;
+
+namespace Testbed.Sim.Plans;
+
+/// <summary>
+/// A client that writes, deletes, reads and searches records at random. The run judges its topic by the
+/// segment files instead of a client history, so the topic may have any configs.
+/// </summary>
+internal sealed record ChurnerPlan : ClientPlan
+{
+    private const int NumberMax = 1_000_000;
+
+    /// <summary>Longest pause between two operations.</summary>
+    public int PauseMsMax { get; init; } = 100;
+
+    /// <summary>The most records that are sent at once.</summary>
+    public int RecordsMax { get; init; } = 5;
+
+    /// <summary>The number of keys in use at one time. New keys slowly replace the old ones.</summary>
+    public int KeysMax { get; init; } = 10;
+
+    /// <summary>How far a timestamp may be from the client's clock; -1 to send no timestamps.</summary>
+    public int SkewMs { get; init; }
+
+    [JsonConverter(typeof(KebabCase<CompressionCodec>))]
+    public CompressionCodec Codec { get; init; }
+
+    public bool IsTransactional { get; init; }
+
+    /// <summary>Whether the client sends DeleteRecords.</summary>
+    public bool Deletes { get; init; }
+
+    internal IEnumerable<string> Problems(Plan plan)
+    {
+        if (new[] { PauseMsMax, RecordsMax, KeysMax }.Any(static number => number is < 1 or > NumberMax)
+            || SkewMs < -1)
+        {
+            yield return $"clients: {Id} needs a pauseMsMax, recordsMax and keysMax of 1..{NumberMax}, and a "
+                + "skewMs of -1 or more.";
+        }
+        if (plan.Clients.Any(other => other.Topic == Topic && other is not (ChurnerPlan or OperatorPlan)))
+        {
+            yield return $"clients: {Id} can share its topic only with churners and operators.";
+        }
+    }
+}

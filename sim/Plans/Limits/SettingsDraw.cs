@@ -1,0 +1,82 @@
+using System;
+using System.Collections.Generic;
+using System.Collections.Immutable;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Settings;
+
+namespace Testbed.Sim.Plans;
+
+/// <summary>
+/// Adds values from <see cref="SettingRanges"/> to a plan. Values that the plan has stay as they are.
+/// </summary>
+internal static class SettingsDraw
+{
+    private const int TopicReconfigurer = 410;
+    private const int BrokerReconfigurer = 411;
+    private const int ValueCount = 3;
+
+    /// <summary>Gives each node and each topic its own extreme values.</summary>
+    public static Plan AddExtremes(Plan plan, Prng random)
+    {
+        var ofBrokers = Some(SettingRanges.OfBrokers(plan.HasOnlyChurn), random);
+        var ofTopics = SettingRanges.OfTopics(withLossy: false).ToList();
+        return PlanKnobs.Turn(plan, nameof(Knobs.SegmentHalvings), random) with
+        {
+            Nodes = [.. plan.Nodes.Select(it => it with { Settings = Add(it.Settings, ofBrokers, random) })],
+            Topics =
+            [
+                .. plan.Topics.Select(topic => plan.IsChurned(topic) ? topic
+                    : topic with { Configs = AddToTopic(topic, ofTopics, random) }),
+            ],
+        };
+    }
+
+    /// <summary>Adds clients that change the dynamic settings of brokers and of one topic.</summary>
+    public static Plan AddChanges(Plan plan, Prng random)
+    {
+        var topics = plan.Topics.Where(it => !plan.IsRecreated(it) && !plan.IsOfTenants(it)).ToList();
+        var topic = topics[random.Below(topics.Count)];
+        var ofTopic = SettingRanges.OfTopics(withLossy: false).Where(it => !topic.Configs.ContainsKey(it.Name)
+            && !it.Name.EndsWith("compaction.lag.ms", StringComparison.Ordinal));
+        var ofBrokers = SettingRanges.OfBrokers(plan.HasOnlyChurn).Where(static it => it.IsDynamic);
+        return PlanKnobs.Turn(plan, nameof(Knobs.SegmentHalvings), random) with
+        {
+            Clients =
+            [
+                .. plan.Clients,
+                Reconfigurer(TopicReconfigurer, topic, ofTopic, random),
+                Reconfigurer(BrokerReconfigurer, topic, ofBrokers, random) with { IsForBrokers = true },
+            ],
+        };
+    }
+
+    public static ReconfigurerPlan Reconfigurer(
+        int id, TopicPlan topic, IEnumerable<SettingDefinition> settings, Prng random) => new()
+        {
+            Id = id,
+            Topic = topic.Name,
+            PauseMsMax = random.Between(500, 6_000),
+            Choices = Some(settings, random).ToImmutableSortedDictionary(
+                static setting => setting.Name,
+                IReadOnlyList<string> (setting) =>
+                    [.. Enumerable.Range(0, ValueCount).Select(_ => SettingRanges.Draw(setting, random))]),
+        };
+
+    public static ImmutableSortedDictionary<string, string> AddToTopic(
+        TopicPlan topic, IEnumerable<SettingDefinition> settings, Prng random) =>
+        Add(topic.Configs, Some(settings, random), random) is var configs
+        && TopicSettingRules.Conflict(configs) is null ? configs : topic.Configs;
+
+    public static ImmutableSortedDictionary<string, string> Add(
+        ImmutableSortedDictionary<string, string> given, IEnumerable<SettingDefinition> settings,
+        Prng random) =>
+        given.AddRange(settings.Where(setting => !given.ContainsKey(setting.Name))
+            .Select(setting => KeyValuePair.Create(setting.Name, SettingRanges.Draw(setting, random))));
+
+    private static List<SettingDefinition> Some(IEnumerable<SettingDefinition> settings, Prng random)
+    {
+        var oneIn = (int)random.Between(2, 5);
+        return [.. settings.Where(_ => random.Chance(1, oneIn))];
+    }
+}
