@@ -13,6 +13,7 @@ internal sealed class CommittedRecords(SortedList<int, TracedReplica> replicas)
     private readonly TracedLog _log = new();
     private LeaderEpoch _committedIn = LeaderEpoch.None;
     private LeaderEpoch _valid = new(0);    // the epoch of the last unclean election
+    private Offset _first;
     private bool _isLost;                   // true from an unclean election until its leader takes over
     private bool _awaitsFirstCommit;        // true from then until that leader commits a new record
 
@@ -21,7 +22,7 @@ internal sealed class CommittedRecords(SortedList<int, TracedReplica> replicas)
     public bool IsCompacted { get; set; }
 
     /// <summary>Sets the offset at which the new partition starts.</summary>
-    public void BeginAt(Offset start) => _log.EndAt(start);
+    public void BeginAt(Offset start) => _log.EndAt(_first = start);
 
     /// <summary>
     /// Whether to ignore commits in this epoch, because it precedes an unclean election or that election's
@@ -86,7 +87,7 @@ internal sealed class CommittedRecords(SortedList<int, TracedReplica> replicas)
     /// unclean election is in progress.
     /// </summary>
     public Offset? FirstMissing(TracedReplica replica) =>
-        !_isLost && replica.Agreed < End ? replica.Agreed : null;
+        !_isLost && Offset.Max(replica.Agreed, _first) < End ? replica.Agreed : null;
 
     /// <summary>
     /// Returns the first offset below <paramref name="end"/> that is uncommitted or that the replica lacks,

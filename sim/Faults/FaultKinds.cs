@@ -37,6 +37,7 @@ public static class FaultKinds
         new(TornSector.Named, typeof(TornSector), 3, TornSector.Draw),
         new(LostDirectoryEntry.Named, typeof(LostDirectoryEntry), 3, LostDirectoryEntry.Draw),
         new(IndexRot.Named, typeof(IndexRot), 3, IndexRot.Draw),
+        new(SpoiledFiles.Named, typeof(SpoiledFiles), 0, SpoiledFiles.Draw) { IsOfFeature = true },
         new(SlowDisk.Named, typeof(SlowDisk), 3, SlowDisk.Draw),
         new(IoErrorOnce.Named, typeof(IoErrorOnce), 3, IoErrorOnce.Draw),
         new(DeadDisk.Named, typeof(DeadDisk), 1, DeadDisk.Draw),
@@ -58,9 +59,9 @@ public static class FaultKinds
         new(AtCall.Named, typeof(AtCall), 0, AtCall.Draw) { IsForServices = true },
     ];
 
-    /// <summary>Returns the kinds that the plans of a sweep can contain.</summary>
+    /// <summary>Returns the kinds that the basic plans of a sweep can contain.</summary>
     internal static IEnumerable<FaultKind> OfSweeps(bool isDamaging) =>
-        All.Where(kind => !kind.IsForServices && (isDamaging || !kind.IsDamage));
+        All.Where(kind => !kind.IsForServices && !kind.IsOfFeature && (isDamaging || !kind.IsDamage));
 
     public static FaultKind Of(Fault fault) =>
         Find(fault.Kind) ?? throw new InvariantException($"{fault.Kind} is missing from FaultKinds");
@@ -96,6 +97,8 @@ public sealed record FaultKind(string Name, Type Type, int Weight, Func<FaultDra
 
     /// <summary>True if only tests of services draw the fault. It tests a client, not the brokers.</summary>
     public bool IsForServices { get; init; }
+
+    internal bool IsOfFeature { get; init; }
 
     /// <summary>The name of the coverage counter for faults of this kind.</summary>
     public string Mark => $"fault.{Name}";

@@ -61,7 +61,7 @@ public sealed class EpochsBeforeRecovery : IOracle, IDiskWatcher
             var log = Of(disk.Node, StoredLogLocation.PartitionOf(name));
             var epoch = log.Starts.FindLast(epoch => epoch.Start < point).Epoch;
             if (point > log.Begin
-                && NewestSaved(disk, name) < epoch
+                && NewestSaved(disk, name) < epoch && !disk.IsTampered
                 && StoredLogLocation.Find(world.Node(disk.Node), name)?.Disk == disk)
             {
                 var words = $"the recovery point of {name} is {point}, and epoch {epoch} of records below it "

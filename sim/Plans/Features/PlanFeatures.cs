@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Testbed.Sim.Faults;
 
 namespace Testbed.Sim.Plans;
 
@@ -28,6 +29,7 @@ internal static class PlanFeatures
             Marks = [new("client.broker-reconfigured", 500)],
         },
         new("knobs", OneIn: 2, PlanKnobs.AddTo),
+        new(SpoiledFiles.Named, OneIn: 5, SpoiledFiles.AddTo) { Marks = [new("snapshot-refused", 1_000)] },
 
         new(Shards, OneIn: 2, static (plan, _) => PlanDraw.WithShards(plan, ShardsMax)),
 
