@@ -31,7 +31,8 @@ internal sealed class KRaftVersionUpdate(MetadataQuorum quorum)
     public async EngineTask<IResponse?> Complete(IRequest request, IResponse response)
     {
         var (update, reply) = ((UpdateFeaturesRequest)request, (UpdateFeaturesResponse)response);
-        var isWanted = update.FeatureUpdates.Any(static one => one.Feature == Features.KraftVersion);
+        var isWanted = update.FeatureUpdates.Any(
+            static one => one is { Feature: Features.KraftVersion, MaxVersionLevel: > 0 });
         if (!isWanted || update.ValidateOnly || reply.ErrorCode != ErrorCode.None)
         {
             return reply;
