@@ -41,6 +41,7 @@ public sealed class Partition : ILogListener
             // Cap the saved high watermark at the log end. If a crash lost committed records, new records at
             // the same offsets are not committed yet.
             MoveHighWatermark(Offset.Min(log.LogDir.HighWatermarks.Of(name), log.EndOffset));
+            Waits.OnRecovered(HighWatermark < log.EndOffset ? log.SizeBytes : 0);
         }
     }
 

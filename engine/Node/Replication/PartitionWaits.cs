@@ -67,6 +67,11 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
 
     public void Unwatch(IPartitionWatcher watcher, bool isFollower) => Watchers(isFollower).Remove(watcher);
 
+    /// <summary>
+    /// Counts the uncommitted records from before a restart, so that their commit wakes waiting fetches.
+    /// </summary>
+    internal void OnRecovered(long bytesMax) => _uncommittedBytes = bytesMax;
+
     internal void OnWritten(Offset end, long addedBytes)
     {
         _written.Reach(end);
