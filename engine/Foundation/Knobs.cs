@@ -87,6 +87,24 @@ internal sealed class Knobs(IKnobChoice choice)
 
     // The quorum, the controller and replication
 
+    /// <summary>
+    /// For applying, serving and recovering the metadata log. A read returns at least one batch.
+    /// </summary>
+    public int MetadataReadBytes { get; } = choice.Of(MiB, 1, KiB);
+
+    public int SnapshotChunkBytes { get; } = choice.Of(MiB, 100, KiB);
+
+    public int SnapshotRecordsPerBatch { get; } = choice.Of(1000, 1, 5);
+
+    public int ElectionsPerStep { get; } = choice.Of(Limits.ElectionsPerStep, 1, 2);
+
+    /// <summary>
+    /// The longest time for which a follower reuses the partition list of its fetch. Only a rebuilt list
+    /// tells the leader each replica's current log start offset and how far the replica has compacted its
+    /// log.
+    /// </summary>
+    public int FollowerListMaxAgeMs { get; } = choice.Of(5_000, 0, 1_000);
+
     // Groups and transactions
 
     // Counters

@@ -52,6 +52,8 @@ public sealed class Node
 
     internal bool IsStopping => _isStopping;
 
+    internal MetadataQuorum? Quorum => _quorum;
+
     internal Authorizer? Authorizer => _context.Security.Authorizer;
 
     /// <summary>Describes the node's state. The time is proportional to its replicas and offsets.</summary>

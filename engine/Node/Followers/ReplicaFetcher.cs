@@ -14,10 +14,6 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     private const short FirstVersionWithTopicIds = 13;
     private const long RetryMs = 10;
 
-    // The longest time for which the partition list of a fetch is reused. Only a rebuilt list tells the
-    // leader each replica's current log start offset and how far the replica has compacted its log.
-    private const long SpecsMaxAgeMs = 5_000;
-
     private readonly SortedDictionary<(Uuid Topic, int Index), FollowedPartition> _partitions = [];
     private readonly ClientFetchSession _session = new();
     private readonly DoublingPause _pause = NewPause(node);
@@ -148,7 +144,8 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     /// </summary>
     private async EngineTask<bool> FetchOnce()
     {
-        if (_specs is null || _isPartial || node.Shard.Now.MsSince(_specsBuiltAt) >= SpecsMaxAgeMs)
+        if (_specs is null || _isPartial
+            || node.Shard.Now.MsSince(_specsBuiltAt) >= node.Shard.Knobs.FollowerListMaxAgeMs)
         {
             await FinishPendingWrites();
             _specs = BuildSpecs(_partitionBytesMax);

@@ -87,11 +87,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         }
         if (_rules.TryGetValue(request.ApiKey, out var rule))
         {
-            var response = await Decide((core, draft) =>
-            {
-                draft.Access = access;
-                return rule(core, draft, request);
-            });
+            var response = await Decide((core, draft) => rule(core, draft, request), request, access);
             return response is not null && _rest.TryGetValue(request.ApiKey, out var rest)
                 ? await rest(request, response)
                 : response;
@@ -161,7 +157,8 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         WatchSessions(_core);
     }
 
-    private async EngineTask<T?> Decide<T>(Func<ControllerCore, MetadataDraft, T> rule)
+    private async EngineTask<T?> Decide<T>(
+        Func<ControllerCore, MetadataDraft, T> rule, IRequest? request = null, RequestAccess access = default)
         where T : class
     {
         if (_core is not { } core)
@@ -169,7 +166,13 @@ public sealed class ActiveController : IMetadataWatcher, IWork
             return null;
         }
         var before = core.Image;
-        var decision = core.Decide(_quorum.LogEnd, draft => rule(core, draft));
+        var decision = core.Decide(_quorum.LogEnd, draft =>
+        {
+            draft.Access = access;
+            return rule(core, draft);
+        });
+        (_shard.Trace as IDecisionWatcher)?.OnDecided(
+            new ControllerStep(request, access, decision.Response as IResponse, before, core.Image));
         var facts = new DecisionFacts(decision.Records, before, core.Image, _self.Id);
         var outcome = decision.Records.Count > 0
             ? await _quorum.Append(decision.Records, MetadataVersions.Fit(decision.Records, core.Image))

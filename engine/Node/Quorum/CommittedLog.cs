@@ -8,12 +8,11 @@ namespace Testbed.Node.Quorum;
 /// </summary>
 internal sealed class CommittedLog(QuorumLog log, IMetadataListener listener, PendingAppends appends)
 {
-    private const int ReadBytes = 1024 * 1024;
-
     private Offset _end;                     // the high watermark
     private (LeaderEpoch Epoch, NodeId Leader) _told = (LeaderEpoch.None, NodeId.None);
     private ChangeRole? _ownEpoch;           // an election this node won that is not reported yet
     private bool _isReading;
+    private bool _isPaused;
 
     /// <summary>
     /// The end offset and epoch of the last batch or snapshot delivered to the listener. A snapshot taken now
@@ -43,6 +42,17 @@ internal sealed class CommittedLog(QuorumLog log, IMetadataListener listener, Pe
         }
     }
 
+    /// <summary>
+    /// Stops reading until <see cref="Resume"/>, because a snapshot is about to empty the log.
+    /// </summary>
+    public void Pause() => _isPaused = true;
+
+    public void Resume()
+    {
+        _isPaused = false;
+        OnCommitted(_end);
+    }
+
     public void OnRole(ChangeRole change)
     {
         LeadingEpoch = LeaderEpoch.None;
@@ -56,11 +66,11 @@ internal sealed class CommittedLog(QuorumLog log, IMetadataListener listener, Pe
 
     private async EngineTask TellCommitted()
     {
-        while (Delivered.End < _end)
+        while (Delivered.End < _end && !_isPaused)
         {
             var start = Delivered.End;
-            var batches = await log.Read(start, _end, ReadBytes);
-            if (start != Delivered.End)
+            var batches = await log.Read(start, _end);
+            if (start != Delivered.End || _isPaused)
             {
                 continue;    // a snapshot replaced the log during the read
             }

@@ -19,7 +19,6 @@ internal sealed class EffectRunner(
     CommittedLog committed,
     Action<Action<RaftCore>> input)
 {
-    private const int ResponseBytes = 1024 * 1024;
     private const int VotesWithheldBeforeTold = 5;
 
     private readonly Queue<RaftEffect> _effects = new();
@@ -80,7 +79,9 @@ internal sealed class EffectRunner(
                     await snapshots.Keep(part);
                     break;
                 case InstallSnapshot install:
+                    committed.Pause();
                     await Install(install.Snapshot);
+                    committed.Resume();
                     break;
                 default:
                     Do(effect);
@@ -176,7 +177,7 @@ internal sealed class EffectRunner(
     private async EngineTask Respond(RespondWithBatches response)
     {
         var batches = response.Start >= log.Start
-            ? await log.Read(response.Start, log.WrittenEnd, ResponseBytes)
+            ? await log.Read(response.Start, log.WrittenEnd)
             : null;
         // The log may have been truncated during the read, unless this replica still leads the same epoch.
         var isLeading = core.Role == RaftRole.Leader && core.State.Epoch == response.Reply.Epoch;

@@ -101,6 +101,8 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
 
     public Offset LogEnd => _core.Log.End;
 
+    internal Offset FlushedEnd => _log.WrittenEnd;
+
     /// <summary>The total size of the batches delivered to the listener since this process started.</summary>
     public long CommittedBytes => _committed.DeliveredBytes;
 

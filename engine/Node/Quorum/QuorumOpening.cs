@@ -14,8 +14,6 @@ namespace Testbed.Node.Quorum;
 /// </summary>
 public sealed class QuorumOpening
 {
-    private const int ReadBytes = 1024 * 1024;
-
     private readonly IShard _shard;
     private readonly LogDirectory _logDir;
     private readonly QuorumSettings _settings;
@@ -145,7 +143,7 @@ public sealed class QuorumOpening
         var end = Offset.Max(log.Start, snapshot?.Id.End ?? Offset.Zero);
         while (end < log.End)
         {
-            if (await log.Read(end, log.End, ReadBytes) is not [_, ..] batches)
+            if (await log.Read(end, log.End) is not [_, ..] batches)
             {
                 return null;
             }

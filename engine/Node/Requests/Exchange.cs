@@ -79,6 +79,8 @@ public sealed class Exchange
     /// <summary>Set if a network shard has received the request.</summary>
     internal RelayedRequest? Relayed => _frame.Buffer.Loan as RelayedRequest;
 
+    internal IAbandonable? Waiter => _waiter;
+
     internal WireWriter Writer => _writer;
 
     /// <summary>The size of the request, including its header.</summary>
@@ -119,6 +121,7 @@ public sealed class Exchange
             return null;
         }
         RepeatedNames.Remove(request);
+        (Shard.Trace as ICallWatcher)?.OnRequest(this, request);
         return request;
     }
 
@@ -205,6 +208,7 @@ public sealed class Exchange
             Fail("response", error);
             return;
         }
+        (Shard.Trace as ICallWatcher)?.OnResponse(this, response);
         Finish();
     }
 

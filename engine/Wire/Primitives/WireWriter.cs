@@ -35,6 +35,9 @@ public sealed class WireWriter(IBuffers buffers)
     /// <summary>The size of the output, including record data that was not copied.</summary>
     public long SizeBytes => _position + _splicedBytes;
 
+    /// <summary>If set, collects the written error codes other than None.</summary>
+    internal List<ErrorCode>? Errors { get; set; }
+
     /// <summary>The memory that the output takes.</summary>
     internal int BufferBytes => _bytes.Length;
 
@@ -135,7 +138,14 @@ public sealed class WireWriter(IBuffers buffers)
 
     public void WriteUuid(Uuid value) => value.Write(Take(Uuid.SizeBytes));
 
-    public void WriteErrorCode(ErrorCode value) => WriteInt16((short)value);
+    public void WriteErrorCode(ErrorCode value)
+    {
+        if (value != ErrorCode.None)
+        {
+            Errors?.Add(value);
+        }
+        WriteInt16((short)value);
+    }
 
     public void WriteUVarInt(uint value)
     {

@@ -26,7 +26,7 @@ public static class LeaderBalancing
                 {
                     continue;
                 }
-                if (count == Limits.ElectionsPerStep)
+                if (count == draft.Settings.Knobs.ElectionsPerStep)
                 {
                     return true;
                 }

@@ -16,6 +16,9 @@ internal sealed class BatchMaker(IShard shard)
     private readonly RecordBatchBuilder _builder = new(shard.Buffers);
     private readonly WireWriter _writer = new(shard.Buffers);
 
+    /// <summary>The most records in one batch of a snapshot.</summary>
+    public int SnapshotRecords => shard.Knobs.SnapshotRecordsPerBatch;
+
     public byte[] Records(IReadOnlyList<IMetadataRecord> records, Func<IMetadataRecord, short> versionOf)
     {
         var wallMs = shard.WallMs;

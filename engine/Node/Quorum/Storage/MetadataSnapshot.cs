@@ -36,9 +36,8 @@ internal sealed record MetadataSnapshot(
     /// <summary>Serializes the header with the voters, then the records, then the footer (KIP-630).</summary>
     public byte[] Write(BatchMaker maker, Func<IMetadataRecord, short> versionOf)
     {
-        const int RecordsPerBatch = 1000;
         var batches = new List<byte[]> { maker.SnapshotHeader(Voters) };
-        batches.AddRange(Records.Chunk(RecordsPerBatch).Select(some => maker.Records(some, versionOf)));
+        batches.AddRange(Records.Chunk(maker.SnapshotRecords).Select(some => maker.Records(some, versionOf)));
         batches.Add(maker.SnapshotFooter());
         var end = Offset.Zero;
         foreach (var batch in batches)

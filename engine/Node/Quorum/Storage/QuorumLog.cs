@@ -14,15 +14,13 @@ internal sealed class QuorumLog
     public const string Directory = Topic + "-0";
     private const string StatePath = Directory + "/" + QuorumStateText.FileName;
 
-    // Segments are small, because a start scans all of them and a snapshot frees only whole segments.
-    private static readonly LogSettings Settings = new(8 << 20, 4096, SyncBeforeAcknowledge: true);
-
     // The highest epoch that recovery accepts. It leaves one more epoch for the next leader.
     private static readonly LeaderEpoch NewestEpoch = new(int.MaxValue - 1);
 
     private readonly PartitionLog _log;
+    private readonly int _readBytes;
 
-    private QuorumLog(PartitionLog log) => _log = log;
+    private QuorumLog(PartitionLog log, int readBytes) => (_log, _readBytes) = (log, readBytes);
 
     /// <summary>Why the log cannot be used; null when it can.</summary>
     public string? Problem => _log.OfflineReason;
@@ -42,7 +40,11 @@ internal sealed class QuorumLog
     {
         var opening = new LogOpening { NewestEpoch = NewestEpoch, StartOffset = start };
         var name = new TopicPartition(Topic, 0);
-        return new QuorumLog(await LogOpener.Open(shard, logDir, Directory, name, Settings, opening));
+
+        // Segments are small, because a start scans all of them and a snapshot frees only whole segments.
+        var settings = new LogSettings(8 << 20, 4096, SyncBeforeAcknowledge: true);
+        var log = await LogOpener.Open(shard, logDir, Directory, name, settings, opening);
+        return new QuorumLog(log, shard.Knobs.MetadataReadBytes);
     }
 
     public void Listen(ILogListener listener) => _log.Listen(listener);
@@ -102,12 +104,12 @@ internal sealed class QuorumLog
     }
 
     /// <summary>
-    /// Reads the batches between <paramref name="from"/> and <paramref name="bound"/>. The first batch may
-    /// exceed <paramref name="maxBytes"/>. Returns null if the read fails.
+    /// Reads the batches between <paramref name="from"/> and <paramref name="bound"/>. It may stop after the
+    /// first batch. Returns null if the read fails.
     /// </summary>
-    public async EngineTask<IReadOnlyList<LogBatch>?> Read(Offset from, Offset bound, int maxBytes)
+    public async EngineTask<IReadOnlyList<LogBatch>?> Read(Offset from, Offset bound)
     {
-        var slice = await _log.Read(from, bound, maxBytes, atLeastOne: true);
+        var slice = await _log.Read(from, bound, _readBytes, atLeastOne: true);
         var bytes = new byte[slice.SizeBytes];
         var isRead = slice.Status == IoStatus.Ok;
         if (bytes.Length > 0)

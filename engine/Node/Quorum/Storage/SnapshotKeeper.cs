@@ -58,12 +58,11 @@ internal sealed class SnapshotKeeper(IShard shard, QuorumLog log, SnapshotStore 
     /// <summary>Builds a FetchSnapshot response with the next chunk or an error.</summary>
     public async EngineTask<QuorumResponse> Read(FetchSnapshotCall call, QuorumResponse plain)
     {
-        const int PartBytes = 1024 * 1024;
         if (call.Position < 0)
         {
             return plain with { Error = ErrorCode.PositionOutOfRange };
         }
-        if (await store.Read(call.Snapshot, call.Position, PartBytes) is not { } part)
+        if (await store.Read(call.Snapshot, call.Position, shard.Knobs.SnapshotChunkBytes) is not { } part)
         {
             return plain with { Error = ErrorCode.SnapshotNotFound };
         }

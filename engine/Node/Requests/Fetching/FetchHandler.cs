@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
@@ -110,6 +111,9 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             };
             _minBytes = Math.Min(request.MinBytes, limit);
         }
+
+        /// <summary>Null unless the fetch waits for records.</summary>
+        internal List<FetchPart>? WaitingParts => _isWaiting ? _context.Parts : null;
 
         public void Start() => _ = ReadThenWait();
 
