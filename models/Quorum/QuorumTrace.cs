@@ -23,7 +23,8 @@ namespace Testbed.Models.Quorum;
 /// </summary>
 public sealed class QuorumTrace
 {
-    private readonly List<TracedNode> _voters;
+    private readonly List<TracedNode> _firstVoters;
+    private readonly List<(QuorumModelLog Log, List<TracedNode> Voters)> _changes = [];
 
     // The dictionaries are never enumerated, so hash order cannot affect results.
     private readonly Dictionary<NodeId, TracedNode> _nodes = [];
@@ -32,13 +33,22 @@ public sealed class QuorumTrace
 
     public QuorumTrace(IEnumerable<NodeId> voters)
     {
-        _voters = [.. voters.Select(Node)];
+        _firstVoters = [.. voters.Select(Node)];
         var start = new LeaderEpoch(0);
         _epochs.Add(start, new TracedEpoch(start));
     }
 
     /// <summary>All entries that any leader has committed.</summary>
     public QuorumModelLog Committed { get; private set; } = QuorumModelLog.Empty;
+
+    /// <summary>
+    /// Returns the voters according to the node's log, whether or not they are committed (Raft 4.1).
+    /// </summary>
+    public IReadOnlyList<NodeId> VotersOf(NodeId id) => VotersIn(Node(id).Log).ConvertAll(static it => it.Id);
+
+    /// <summary>The entry that the leader has just appended names new voters.</summary>
+    public void OnVotersAppended(NodeId id, IEnumerable<NodeId> voters) =>
+        _changes.Add((Node(id).Log, [.. voters.Select(Node)]));
 
     /// <summary>The node has learned of a later epoch, or has restarted in this epoch.</summary>
     public BrokenPromise? OnEpoch(NodeId id, LeaderEpoch epoch)
@@ -56,7 +66,7 @@ public sealed class QuorumTrace
     public BrokenPromise? OnVoted(NodeId id, LeaderEpoch epoch, NodeId candidate)
     {
         var node = Node(id);
-        return _voters.Contains(node)
+        return _firstVoters.Contains(node) || _changes.Exists(change => change.Voters.Contains(node))
             ? Enter(node, epoch) ?? Judge("K2", node, _epochs[epoch].Vote(node, candidate))
             : Judge("K2", node, $"votes in epoch {epoch}, and is no voter");
     }
@@ -71,7 +81,7 @@ public sealed class QuorumTrace
             return Judge(
                 "K4", node, $"is elected in epoch {epoch} without the committed entry {missing}");
         }
-        return Judge("K1", node, _epochs[node.Epoch].Elect(node, epoch, (_voters.Count / 2) + 1));
+        return Judge("K1", node, _epochs[node.Epoch].Elect(node, epoch, VotersIn(node.Log)));
     }
 
     /// <summary>The leader has resigned and stays in its epoch.</summary>
@@ -124,7 +134,7 @@ public sealed class QuorumTrace
         var log = node.Log.Truncate(end);
         if (node.IsLeader && end > node.HighWatermark)
         {
-            if (_epochs[node.Epoch].Commit(log, _voters) is { } wrong)
+            if (_epochs[node.Epoch].Commit(log, VotersIn(node.Log)) is { } wrong)
             {
                 return Judge("K4", node, wrong);
             }
@@ -184,6 +194,9 @@ public sealed class QuorumTrace
     /// </summary>
     public BrokenPromise? OnRestartedEmpty(NodeId id, Offset end) =>
         (end > Node(id).Log.End ? OnSnapshotLoaded(id, end) : null) ?? OnRestarted(id, end);
+
+    private List<TracedNode> VotersIn(QuorumModelLog log) =>
+        _changes.FindLast(change => log.HasEndOf(change.Log)).Voters ?? _firstVoters;
 
     private void Commit(QuorumModelLog log, LeaderEpoch epoch)
     {

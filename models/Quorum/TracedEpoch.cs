@@ -40,7 +40,7 @@ internal sealed class TracedEpoch(LeaderEpoch number)
         return null;
     }
 
-    public string? Elect(TracedNode node, LeaderEpoch epoch, int majority)
+    public string? Elect(TracedNode node, LeaderEpoch epoch, IReadOnlyList<TracedNode> voters)
     {
         if (epoch != number)
         {
@@ -50,8 +50,8 @@ internal sealed class TracedEpoch(LeaderEpoch number)
         {
             return $"is elected in epoch {number}, which node {_leader} has led";
         }
-        var votes = _votes.Values.Count(vote => vote == node.Id);
-        if (votes < majority)
+        var votes = voters.Count(voter => _votes.GetValueOrDefault(voter.Id.Value, NodeId.None) == node.Id);
+        if (votes <= voters.Count / 2)
         {
             return $"is elected in epoch {number} with {votes} votes";
         }

@@ -122,13 +122,11 @@ internal sealed class Handshake : IWork
         {
             return false;
         }
-        if (link.StalledUntil > World.Now)
-        {
-            Later(HandshakeStep.Syn, link.StalledUntil.Ticks - World.Now.Ticks);
-            return true;
-        }
-        Later(HandshakeStep.Syn, FirstPauseTicks << Math.Min(_tries, DoublingsMax));
-        _tries++;
+        var ticks = link.StalledUntil > World.Now
+            ? link.StalledUntil.Ticks - World.Now.Ticks
+            : FirstPauseTicks << Math.Min(_tries++, DoublingsMax);
+        World.Network.Hindered?.Invoke(link, World.After(ticks));
+        Later(HandshakeStep.Syn, ticks);
         return true;
     }
 

@@ -82,6 +82,12 @@ internal sealed class Pipe : IWork
 
     private int InFlightBytes => _bytes.Count + _unacknowledged;
 
+    private long RetransmitTicks => Math.Min(
+        _world.Options.Network.RetransmitTicksMin << Math.Min(_retransmits, DoublingsMax),
+        _world.Options.Network.RetransmitTicksMax);
+
+    public void ReportHindered(Instant until) => _world.Network.Hindered?.Invoke(_forward, until);
+
     public void Run(long token)
     {
         Touch();
@@ -218,6 +224,10 @@ internal sealed class Pipe : IWork
         var due = _world.After(_forward.SampleTicks(_chance.Now));
         _lastDue = new Instant(Math.Max(due.Ticks, _lastDue.Ticks) + count * _forward.TicksPerKiB / 1024);
         _segments.Enqueue(new TcpSegment(kind, count, _lastDue));
+        if (_forward.ExtraTicks + _forward.TicksPerKiB + _backward.ExtraTicks > 0 || _backward.IsCut)
+        {
+            ReportHindered(_lastDue);
+        }
         ScheduleArrival(_segments.Peek().Due);
     }
 
@@ -230,11 +240,16 @@ internal sealed class Pipe : IWork
         var due = Instant.Max(first.Due, Instant.Max(_forward.StalledUntil, _heldUntil));
         if (due > _world.Now)
         {
+            if (due > first.Due)
+            {
+                ReportHindered(due);
+            }
             ScheduleArrival(due);
             return;
         }
         if (_forward.IsCut || IsForgotten || !_forward.To.IsMachineUp)
         {
+            ReportHindered(_world.After(RetransmitTicks));
             SendAgainLater(first.Kind);
             return;
         }
@@ -299,9 +314,8 @@ internal sealed class Pipe : IWork
             Abort();
             return;
         }
-        var pauseTicks = options.RetransmitTicksMin << Math.Min(_retransmits, DoublingsMax);
+        ScheduleArrival(_world.After(RetransmitTicks));
         _retransmits++;
-        ScheduleArrival(_world.After(Math.Min(pauseTicks, options.RetransmitTicksMax)));
     }
 
     /// <summary>

@@ -44,6 +44,12 @@ internal sealed class SimConnection : IConnection, IWork
 
     public NodeId RemoteNode { get; }
 
+    /// <summary>True on the side of the listener.</summary>
+    public bool IsAccepted { get; private set; }
+
+    /// <summary>The time of the first send since bytes last arrived; Never without such a send.</summary>
+    public Instant WaitsSince { get; private set; } = Instant.Never;
+
     public long UnsentBytes
     {
         get
@@ -68,6 +74,7 @@ internal sealed class SimConnection : IConnection, IWork
             lease.Release();
             return;
         }
+        WaitsSince = Instant.Min(WaitsSince, Shard.World.Now);
         _outgoing.Unsent.Add(new Outgoing(lease, null, start, count));
         _outgoing.OnQueued();
     }
@@ -117,6 +124,7 @@ internal sealed class SimConnection : IConnection, IWork
             _reason = reason;
             return;
         }
+        Shard.World.Network.Closing?.Invoke(Shard.Id.Node, this, reason);
         _incoming.Receiver = null;
         if (_incoming.ArrivedBytes > 0)
         {
@@ -190,7 +198,7 @@ internal sealed class SimConnection : IConnection, IWork
     /// </summary>
     public void AcceptBy(IConnectionHost host)
     {
-        _accepter = host;
+        (_accepter, IsAccepted) = (host, true);
         Schedule(ConnectionStep.Accept);
     }
 
@@ -241,6 +249,7 @@ internal sealed class SimConnection : IConnection, IWork
     public void BreakBoth()
     {
         var peer = _outgoing.Receiver;
+        _outgoing.ReportHindered(Shard.World.Now);
         Break(CloseReason.Reset);
         _outgoing.DropUnarrived();
         _incoming.DropUnarrived();
@@ -320,6 +329,7 @@ internal sealed class SimConnection : IConnection, IWork
         var count = _incoming.NextPiece(Math.Min(buffer.Length, _incoming.ArrivedBytes));
         var piece = buffer.Span[..count];
         _incoming.Take(piece);
+        WaitsSince = Instant.Never;
         Shard.World.Trace.Operation(Shard.Id.Node, new BytesReceived(RemoteNode, count, Crc32C.Of(piece)));
         _incoming.Messages?.OnRead(count);
         if (_state == ConnectionState.Open)    // a watcher of messages may have crashed this node
@@ -340,6 +350,10 @@ internal sealed class SimConnection : IConnection, IWork
 
     private void BecomeClosing(CloseReason reason)
     {
+        if (IsHalfOpen && !IsAccepted)
+        {
+            _outgoing.ReportHindered(Shard.World.Now);
+        }
         _state = ConnectionState.Closing;
         _outgoing.Unsent.IsClosed = true;
         _reason = reason;

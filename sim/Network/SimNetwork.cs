@@ -25,6 +25,14 @@ public sealed class SimNetwork
 
     internal ProduceRefusals Refusals { get; } = new();
 
+    /// <summary>
+    /// Called when a fault delays or drops traffic on a link, with the time at which that effect ends.
+    /// </summary>
+    internal Action<Link, Instant>? Hindered { get; set; }
+
+    /// <summary>Called when a machine closes a connection that was open.</summary>
+    internal Action<NodeId, SimConnection, CloseReason>? Closing { get; set; }
+
     internal NetworkOptions Options => _world.Options.Network;
 
     /// <summary>

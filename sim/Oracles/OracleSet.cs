@@ -52,13 +52,15 @@ public sealed class OracleSet
         _looks = new PartitionOffsetChecks(_committed, new StableOffsetIsExact(Transactions, replicas));
         var (failed, marker, sent) = (new FailedDirectory(), new CleanMarker(), new SentIsSound());
         var epochs = new EpochsBeforeRecovery();
+        Quorum = new QuorumSteps(voters);
+        var reached = new LeaderIsReached(voters) { Model = Quorum.Model };
         IReadOnlyList<IOracle> oracles =
         [
             stored, _logs, replicas, Transactions, _looks, new CleaningLeavesActive(), failed, marker, sent,
             _inspection, _compacted, new LoadedStateIsLogged(Transactions, replicas),
-            new QuorumSteps(voters), new MetadataIsTheSame(),
+            Quorum, new MetadataIsTheSame(),
             new DamageIsNotTruncated(identities, isSyncedTopic),
-            new ControllersBegin(), new VotersChangeInTurn(replicas), new LeaderIsReached(voters), _decisions,
+            new ControllersBegin(), new VotersChangeInTurn(replicas), reached, _decisions,
             _stops, new EpochStateStays(), _steps, _groups, _losses, new VoteIsDurable(),
             new UnsyncedIsLimited(unsyncedLimit), epochs, new RequestsDoNotFail(),
         ];
@@ -137,6 +139,8 @@ public sealed class OracleSet
     /// <summary>Null unless the simulation runs a plan with clients.</summary>
     internal LogAudit? Audit { get; set; }
 
+    internal QuorumSteps Quorum { get; }
+
     internal TransactionSteps Transactions { get; }
 
     internal TransactionsEnd TransactionsEnd { get; }
@@ -154,6 +158,7 @@ public sealed class OracleSet
         _brokers.Check(_world, node, image);
         _losses.Check(_world, node, image);
         _steps.OnMetadata(_world, node, image);
+        _world.Trace.Strict?.OnMetadata(node, image);
     }
 
     /// <summary>

@@ -29,6 +29,9 @@ public sealed record TenantPlan : AccessPlan
     /// <summary>Whether it also logs in with delegation tokens, before and after they are revoked.</summary>
     public bool UsesTokens { get; init; }
 
+    /// <summary>Whether it also sends requests about groups, transactions, configs and the cluster.</summary>
+    public bool TriesAllApis { get; init; }
+
     public LoginMechanism Mechanism { get; init; }
 
     /// <summary>The client.id, which quotas may name.</summary>

@@ -17,6 +17,8 @@ namespace Testbed.Sim.Plans;
 [JsonDerivedType(typeof(TunerPlan), "tuner")]
 [JsonDerivedType(typeof(ReconfigurerPlan), "reconfigurer")]
 [JsonDerivedType(typeof(ChurnerPlan), "churner")]
+[JsonDerivedType(typeof(ClusterAdminPlan), "cluster-admin")]
+[JsonDerivedType(typeof(QuorumAdminPlan), "quorum-admin")]
 [JsonDerivedType(typeof(StaleLeaderPlan), "stale-leader")]
 [JsonDerivedType(typeof(StrangerPlan), "stranger")]
 [JsonDerivedType(typeof(TransactionalProducerPlan), "transactional-producer")]

@@ -37,8 +37,10 @@ internal static class NodeProperties
 
     private static IEnumerable<KeyValuePair<string, string>> InCluster(Plan plan, NodePlan node)
     {
+        var isDynamic = plan.Format is { Voters.Count: > 0 };
+        var setting = isDynamic ? "controller.quorum.bootstrap.servers" : "controller.quorum.voters";
         var voters = plan.Nodes.Where(static one => one.IsController)
-            .Select(static one => $"{one.Id}@{HostOf(one)}:{ControllerPort}");
+            .Select(one => $"{(isDynamic ? "" : $"{one.Id}@")}{HostOf(one)}:{ControllerPort}");
         var listeners = new List<string>();
         if (node.IsBroker)
         {
@@ -54,7 +56,7 @@ internal static class NodeProperties
             new("process.roles", string.Join(',', node.Roles)),
             new("listeners", string.Join(',', listeners)),
             new("controller.listener.names", "CONTROLLER"),
-            new("controller.quorum.voters", string.Join(',', voters)),
+            new(setting, string.Join(',', voters)),
         ];
     }
 

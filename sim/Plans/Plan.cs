@@ -38,6 +38,12 @@ public sealed record Plan
 
     public PromiseScope Promises { get; init; }
 
+    /// <summary>
+    /// Whether errors, delays and elections need a cause, and a model judges each decision of the controller.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStrict { get; init; }
+
     /// <summary>The length of the phase in which clients run their workloads and faults start.</summary>
     public required long DurationMs { get; init; }
 
@@ -59,6 +65,9 @@ public sealed record Plan
 
     /// <summary>Unusual values for internal limits and counters of all nodes and clients, by name.</summary>
     public ImmutableSortedDictionary<string, long>? Knobs { get; init; }
+
+    /// <summary>How the disks were formatted; null if the nodes start on empty disks.</summary>
+    public FormatPlan? Format { get; init; }
 
     public required IReadOnlyList<NodePlan> Nodes { get; init; }
 
@@ -87,7 +96,17 @@ public sealed record Plan
         .. Scenario?.MachineIds ?? [],
     ];
 
-    /// <summary>The voters of the metadata quorum.</summary>
+    /// <summary>The voters with which the metadata quorum starts.</summary>
+    internal IReadOnlyList<NodeId> FirstVoters =>
+        Format is { Voters: [_, ..] ids } ? [.. ids.Select(static id => new NodeId(id))] : Controllers;
+
+    /// <summary>
+    /// Whether the controller may forget which replicas are complete, so that none may lose records.
+    /// </summary>
+    internal bool MayLackElr =>
+        Format?.MetadataVersion is not null
+            || Clients.Any(static it => it is ClusterAdminPlan { IsRash: true });
+
     internal IReadOnlyList<NodeId> Controllers =>
         [.. Nodes.Where(static node => node.IsController).Select(static node => new NodeId(node.Id))];
 

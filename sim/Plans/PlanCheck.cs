@@ -41,6 +41,7 @@ internal static class PlanCheck
         .. OfShape(plan), .. OfTopics(plan), .. OfClients(plan), .. OfFaults(plan),
         .. WorldCheck.Problems(plan), .. SettingsCheck.Problems(plan), .. TransactionCheck.Problems(plan),
         .. SecurityCheck.Problems(plan),
+        .. plan.Format?.Problems(plan) ?? [],
         .. PlanKnobs.Problems(plan),
         .. plan.Clients.OfType<ChurnerPlan>().SelectMany(client => client.Problems(plan)),
         .. plan.Clients.OfType<ReconfigurerPlan>().SelectMany(static client => client.Problems()),

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
+using System.Globalization;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Node.Metadata;
@@ -22,15 +23,17 @@ internal sealed class BrokerMachine : IWork
     private readonly World _world;
     private readonly NodePlan _own;
     private readonly SortedDictionary<string, string> _properties = new(StringComparer.Ordinal);
+    private Dictionary<string, string> _startedWith;
     private Testbed.Node.Node? _running;
     private IShard? _runningOn;    // the incarnation that _running belongs to
 
-    public BrokerMachine(Cluster cluster, NodePlan own, ScramFormat? format)
+    public BrokerMachine(Cluster cluster, NodePlan own)
     {
         _cluster = cluster;
         _world = cluster.World;
         _own = own;
         Change(own.Settings);
+        _startedWith = new(_properties);
         var options = new NodeOptions
         {
             DiskNames = own.Disks,
@@ -40,7 +43,7 @@ internal sealed class BrokerMachine : IWork
         };
         Node = _world.AddNode(new NodeId(own.Id), shard => _ = Run(shard), options);
         var settings = Settings();    // reports invalid settings as a plan error before the run starts
-        format?.Apply(_world, Node, settings);
+        new ClusterFormat(cluster.Plan).Apply(_world, Node, settings);
     }
 
     public SimNode Node { get; }
@@ -49,6 +52,19 @@ internal sealed class BrokerMachine : IWork
     /// The number of active disk faults. While there are any, the node may refuse to start.
     /// </summary>
     public int DiskTroubles { get; set; }
+
+    public bool IsBroker => _own.IsBroker;
+
+    /// <summary>The node's process; null while it is down or starting.</summary>
+    public Testbed.Node.Node? Running => ReferenceEquals(_runningOn, Node.Shard) ? _running : null;
+
+    public bool IsStopping => Running is { IsStopping: true };
+
+    /// <summary>Returns the plan's value of a setting at the node's last start, or null.</summary>
+    public string? Setting(string name) => _startedWith.GetValueOrDefault(name);
+
+    public long Setting(string name, long otherwise) =>
+        Setting(name) is { } text ? long.Parse(text, CultureInfo.InvariantCulture) : otherwise;
 
     /// <summary>Changes settings. They take effect at the next start.</summary>
     public void Change(ImmutableSortedDictionary<string, string> settings)
@@ -75,6 +91,7 @@ internal sealed class BrokerMachine : IWork
 
     private async EngineTask Run(IShard shard)
     {
+        _startedWith = new(_properties);
         var tokens = _cluster.Plan.Security is null ? null : new SimTokens(shard);
         var node = new Testbed.Node.Node(shard, Settings(), tokens);
         node.Metadata.Watch(new MetadataWatcher(node.Metadata, Node.Id, _cluster.Oracles));

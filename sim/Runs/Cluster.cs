@@ -26,11 +26,9 @@ internal sealed class Cluster
         Plan = plan;
         Oracles = oracles;
         _budget = new LossBudget(this);
-        var scram = plan.Security is { } security ? SimUsers.ScramOf(security.Mechanism) : null;
-        var format = scram is null ? null : new ScramFormat(scram);
         foreach (var node in plan.Nodes)
         {
-            _machines.Add(node.Id, new BrokerMachine(this, node, format));
+            _machines.Add(node.Id, new BrokerMachine(this, node));
         }
     }
 
@@ -67,6 +65,11 @@ internal sealed class Cluster
     /// <summary>Ids of the machines with a broker.</summary>
     public IEnumerable<int> Brokers =>
         Plan.Nodes.Where(static node => node.IsBroker).Select(static node => node.Id);
+
+    /// <summary>The machines in the order of the plan's nodes.</summary>
+    public List<BrokerMachine> Machines => field ??= [.. Plan.Nodes.Select(node => _machines[node.Id])];
+
+    public bool Has(NodeId node) => _machines.ContainsKey(node.Value);
 
     public BrokerMachine Machine(int node) => _machines[node];
 

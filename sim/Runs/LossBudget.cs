@@ -90,7 +90,7 @@ internal sealed class LossBudget(Cluster cluster)
     {
         var images = cluster.Oracles.NewestMetadata.Topic(partition.Topic)?.Partitions;
         var isr = images?.ElementAtOrDefault(partition.Partition)?.Isr ?? [];
-        return isr.Any(id => id != crashing.Value
+        return !cluster.Plan.MayLackElr && isr.Any(id => id != crashing.Value
             && !open.Contains(id)
             && cluster.Machine(id).DiskTroubles == 0
             && cluster.World.Node(new NodeId(id)).View is not null);

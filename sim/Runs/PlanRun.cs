@@ -48,10 +48,11 @@ public sealed class PlanRun : IPlanRun
             LateTicksMax = plan.Order?.LateTicksMax ?? 0,
             NewQueue = () => (IEventQueue?)_queue ?? new TimeOrderedQueue(),
         });
-        _oracles = OracleSet.AddTo(World, plan.IsSynced, plan.Controllers, plan.UnsyncedLimit);
+        _oracles = OracleSet.AddTo(World, plan.IsSynced, plan.FirstVoters, plan.UnsyncedLimit);
         _oracles.Access = plan.Security is null ? null : new AccessOracles(World, plan);
         _oracles.Audit = plan.Scenario is null ? LogAudit.AddTo(World, plan) : null;
         _cluster = new Cluster(World, plan, _oracles);
+        World.Trace.Strict = plan.IsStrict ? new StrictOracles(_cluster) : null;
         _expected = new ExpectedState(World, plan, _oracles);
         FirstOffsets.AddTo(World, plan, _expected);
         _programs = new ClientPrograms(_cluster, _expected);

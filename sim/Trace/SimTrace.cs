@@ -1,4 +1,8 @@
 using Testbed.Foundation;
+using Testbed.Node.Metadata;
+using Testbed.Node.Requests;
+using Testbed.Sim.Oracles;
+using Testbed.Wire;
 
 namespace Testbed.Sim;
 
@@ -6,9 +10,18 @@ namespace Testbed.Sim;
 /// Forwards one incarnation's trace events and marks to the simulator. Tracing is on until the node crashes,
 /// because every event enters the trace hash.
 /// </summary>
-internal sealed class SimTrace(SimShard shard) : ITrace
+internal sealed class SimTrace(SimShard shard) : ITrace, ICallWatcher, IDecisionWatcher
 {
     public bool IsListening => shard.IsAlive;
+
+    private StrictOracles? Strict => shard.IsAlive ? shard.World.Trace.Strict : null;
+
+    public void OnRequest(Exchange exchange, IRequest request) =>
+        Strict?.OnRequest(shard.Id.Node, exchange, request);
+
+    public void OnResponse(Exchange exchange, IResponse response) => Strict?.OnResponse(exchange, response);
+
+    public void OnDecided(ControllerStep step) => Strict?.OnDecided(shard.Id.Node, step);
 
     public void Emit<T>(in T happened)
         where T : struct, ITraceEvent

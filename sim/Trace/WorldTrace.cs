@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Replication;
+using Testbed.Sim.Oracles;
 
 namespace Testbed.Sim;
 
@@ -34,6 +35,11 @@ public sealed class WorldTrace
 
     /// <summary>How often each rare branch was reached, by name.</summary>
     public IReadOnlyDictionary<string, long> Marks => _marks;
+
+    /// <summary>
+    /// Receives the nodes' calls and decisions, which the hash omits; null unless the plan is strict.
+    /// </summary>
+    internal StrictOracles? Strict { get; set; }
 
     public void AddOracle(IOracle oracle)
     {

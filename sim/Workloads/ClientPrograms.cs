@@ -55,6 +55,12 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
             case ChurnerPlan plan:
                 _ = new ChurnerProgram(Context(shard), expected.Topic(plan.Topic), plan).Run();
                 break;
+            case ClusterAdminPlan plan:
+                _ = new ClusterAdminProgram(new AdminLine(Context(shard), cluster.Plan), plan).Run();
+                break;
+            case QuorumAdminPlan plan:
+                _ = new QuorumAdminProgram(new AdminLine(Context(shard), cluster.Plan), plan).Run();
+                break;
             case StaleLeaderPlan plan:
                 _ = new StaleLeaderProgram(
                     Context(shard), expected.Topic(plan.Topic), plan, cluster.ControllerAddresses).Run();

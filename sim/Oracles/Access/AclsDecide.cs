@@ -6,6 +6,7 @@ using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Node.Authorization;
 using Testbed.Sim.Plans;
+using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
@@ -32,7 +33,7 @@ internal sealed class AclsDecide(World world, Plan plan, AccessVersions versions
     public void OnDecision(TenantCall call, AclOperation operation, string topic, bool isAllowed)
     {
         if (!versions.Since(call.Broker, call.SentAt).Exists(
-            version => Allows(version, call.Tenant, operation, topic) == isAllowed))
+            version => Allows(version, call.Tenant, operation, AclResource.Topic, topic) == isAllowed))
         {
             var (did, should) = isAllowed ? ("allowed", "deny") : ("denied", "allow");
             Fail(call.Broker, $"the broker {did} {call.Tenant.User} the operation {operation} on topic "
@@ -40,7 +41,27 @@ internal sealed class AclsDecide(World world, Plan plan, AccessVersions versions
         }
     }
 
-    /// <summary>Call when a tenant has created an ACL. No ACL ever names the cluster.</summary>
+    /// <summary>
+    /// Call with the result of a request whose topic, group and transactional id are all named like the
+    /// tenant's topic. The broker or a controller may have decided it.
+    /// </summary>
+    public void OnProbe(TenantCall call, ApiKey api, Func<TenantRights, bool> needs, bool isAllowed)
+    {
+        var known =
+            plan.Controllers.Append(call.Broker).SelectMany(node => versions.Since(node, call.SentAt));
+        if (!known.Any(version => needs(RightsIn(version)) == isAllowed) && !world.Damage.IsAny)
+        {
+            var did = isAllowed ? "allowed" : "denied";
+            Fail(call.Broker, $"{api} of {call.Tenant.User} was {did}, against all ACLs during the request");
+        }
+
+        TenantRights RightsIn(AccessVersion version) =>
+            (operation, type) => Allows(version, call.Tenant, operation, type, NameOf(type));
+
+        string NameOf(AclResource type) => type == AclResource.Cluster ? Acl.ClusterName : call.Tenant.Topic;
+    }
+
+    /// <summary>Call when a tenant has created an ACL. No ACL ever allows that.</summary>
     public void OnTenantAltered(TenantCall call) =>
         Fail(call.Broker, $"{call.Tenant.User} created an ACL without the permission Alter on the cluster");
 
@@ -56,29 +77,34 @@ internal sealed class AclsDecide(World world, Plan plan, AccessVersions versions
         }
     }
 
-    private bool Allows(AccessVersion version, TenantPlan tenant, AclOperation operation, string topic)
+    private bool Allows(
+        AccessVersion version, TenantPlan tenant, AclOperation operation, AclResource type, string name)
     {
-        var ofTopic = AclsOf(version).Where(acl => Names(acl, topic)).ToList();
-        if (!plan.Security!.HasAuthorizer || ofTopic.Count == 0)
+        var named = AclsOf(version).Where(acl => acl.Resource == type && Names(acl, name)).ToList();
+        if (!plan.Security!.HasAuthorizer || named.Count == 0)
         {
             return !plan.Security.HasAuthorizer || plan.Security.AllowsWithoutAcl;
         }
-        var own = ofTopic.FindAll(acl =>
+        var own = named.FindAll(acl =>
             (acl.Principal == "User:*" || acl.Principal == SimUsers.Principal(tenant.User))
             && (acl.Host == "*" || acl.Host == SimNode.HostOf(new NodeId(tenant.Id))));
+        AclOperation[] implying = operation switch
+        {
+            AclOperation.Describe =>
+                [AclOperation.Read, AclOperation.Write, AclOperation.Delete, AclOperation.Alter],
+            AclOperation.DescribeConfigs => [AclOperation.AlterConfigs],
+            _ => [],
+        };
         return !Has(AclPermission.Deny, operation)
-            && (Has(AclPermission.Allow, operation) || (operation == AclOperation.Describe
-                && (Has(AclPermission.Allow, AclOperation.Read)
-                    || Has(AclPermission.Allow, AclOperation.Write))));
+            && implying.Append(operation).Any(granted => Has(AclPermission.Allow, granted));
 
         bool Has(AclPermission permission, AclOperation wanted) => own.Exists(acl =>
             acl.Permission == permission && (acl.Operation == wanted || acl.Operation == AclOperation.All));
     }
 
-    private static bool Names(Acl acl, string topic) => acl.Resource == AclResource.Topic
-        && (acl.Pattern == AclPattern.Prefixed
-            ? topic.StartsWith(acl.Name, StringComparison.Ordinal)
-            : acl.Name == topic || acl.Name == "*");
+    private static bool Names(Acl acl, string name) => acl.Pattern == AclPattern.Prefixed
+        ? name.StartsWith(acl.Name, StringComparison.Ordinal)
+        : acl.Name == name || acl.Name == "*";
 
     private static IEnumerable<Acl> AclsOf(AccessVersion version) =>
         version.Security.AccessControlEntries.Values.Select(Read);
@@ -93,3 +119,6 @@ internal sealed class AclsDecide(World world, Plan plan, AccessVersions versions
 
     private void Fail(NodeId node, string words) => world.Fail(new BrokenPromise(PromiseId, words), node);
 }
+
+/// <summary>Whether a tenant may perform the operation on its resource of this type.</summary>
+internal delegate bool TenantRights(AclOperation operation, AclResource type);

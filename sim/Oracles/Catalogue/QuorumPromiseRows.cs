@@ -30,7 +30,7 @@ internal static class QuorumPromiseRows
         PromiseRow.Oracle(
             "K8",
             "A snapshot gives the same metadata as the records that it covers.",
-            "MetadataImages"),
+            "MetadataImages, ImagesAreComplete"),
         PromiseRow.Oracle(
             "K9",
             "A durable snapshot covers all records below the start of the metadata log.",
@@ -52,5 +52,9 @@ internal static class QuorumPromiseRows
             "K14",
             "A leader that cannot reach a majority steps down in bounded time.",
             "LeaderIsReached"),
+        PromiseRow.Oracle(
+            "K15",
+            "The voters change only on request, and each node uses those of its log.",
+            "VotersAreAsked"),
     ];
 }

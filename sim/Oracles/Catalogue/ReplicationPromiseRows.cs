@@ -61,6 +61,12 @@ internal static class ReplicationPromiseRows
             "I14",
             "A reassignment adds no replica to the ISR before it has caught up.",
             "PartitionSteps"),
+        PromiseRow.Oracle(
+            "I15",
+            "A leader follows replica.lag.time.max.ms and min.insync.replicas.",
+            "LeadersKeepTheIsr"),
+        PromiseRow.Oracle(
+            "I16", "A replica outside the ISR is copied within its throttles.", "ThrottlesHold"),
         PromiseRow.Oracle("C1", "A leader epoch of a partition has one leader.", "BrokersTakePart"),
         PromiseRow.Oracle(
             "C2",
@@ -92,6 +98,10 @@ internal static class ReplicationPromiseRows
             "A broker is unfenced only after it has applied its own registration.",
             "BrokersTakePart"),
         PromiseRow.Oracle(
+            "C10", "The controller decides as a model of its rules allows.", "ControllerDecisions"),
+        PromiseRow.Oracle(
+            "C11", "A broker describes the cluster as its metadata says.", "DescriptionsAreTrue"),
+        PromiseRow.Oracle(
             "V1",
             "After the last fault, every node restarts and opens its partitions.",
             "BrokerMachine"),
@@ -100,5 +110,13 @@ internal static class ReplicationPromiseRows
             "After the last fault, every client finishes its work in bounded time.",
             "PlanRun, ProducerProgram"),
         PromiseRow.Oracle("V3", "After the last fault, every replica catches up.", "PlanRun"),
+        PromiseRow.Oracle("V4", "A quiet cluster ends each passing state within seconds.", "ClusterSettles"),
+        PromiseRow.Oracle("V5", "The end of a process is noticed without a timeout.", "FailoverIsFast"),
+        PromiseRow.Oracle("E1", "Each error response has a cause.", "ErrorsHaveCauses"),
+        PromiseRow.Oracle(
+            "E2", "Each closed connection and each timeout has a cause.", "ConnectionsStayOpen"),
+        PromiseRow.Oracle("E3", "A request waits no longer than its condition needs.", "ResponsesArePrompt"),
+        PromiseRow.Oracle(
+            "E4", "Each election, fencing, ISR shrink and truncation has a cause.", "ChangesHaveCauses"),
     ];
 }

@@ -3,6 +3,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Models.Histories;
+using Testbed.Models.Quorum;
 using Testbed.Node.Quorum;
 
 namespace Testbed.Sim.Oracles;
@@ -27,6 +28,11 @@ public sealed class LeaderIsReached(IReadOnlyList<NodeId> voters) : IOracle
     private readonly SortedDictionary<int, Instant> _leaders = [];    // node id to time of election
     private IReadOnlyList<NodeId> _voters = voters;
     private Instant _lookedAt;
+
+    /// <summary>
+    /// Knows each leader's own voters. Without it, the voters that were appended last count.
+    /// </summary>
+    internal QuorumTrace? Model { get; init; }
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
@@ -57,9 +63,10 @@ public sealed class LeaderIsReached(IReadOnlyList<NodeId> voters) : IOracle
         foreach (var (id, since) in _leaders)
         {
             var leader = new NodeId(id);
-            var reached = _voters.Select(voter => voter == leader ? world.Now : Reached(world, leader, voter))
+            var own = Model?.VotersOf(leader) ?? _voters;
+            var reached = own.Select(voter => voter == leader ? world.Now : Reached(world, leader, voter))
                 .OrderDescending()
-                .ElementAt(_voters.Count / 2);
+                .ElementAt(own.Count / 2);
             reached = Later(Later(reached, since), world.Node(leader).PausedUntil);
             if (world.Now > reached && world.Now.MsSince(reached) > LimitMs)
             {

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Models.Histories;
@@ -11,7 +12,7 @@ namespace Testbed.Sim.Oracles;
 /// Passes the trace events of the metadata log's replicas to <see cref="QuorumTrace"/>. Every vote, election,
 /// append, truncation and commit must be a legal Raft step (promises K1 to K6).
 /// </summary>
-/// <param name="voters">The voters, which must not change during the run.</param>
+/// <param name="voters">The first voters.</param>
 public sealed class QuorumSteps(IEnumerable<NodeId> voters) : IOracle
 {
     private readonly QuorumTrace _trace = new(voters);
@@ -19,11 +20,17 @@ public sealed class QuorumSteps(IEnumerable<NodeId> voters) : IOracle
     private NodeId _leader = NodeId.None;                            // the most recently elected leader
     private bool _isLeading;
 
+    internal QuorumTrace Model => _trace;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is QuorumRoleChanged change)
         {
             Mark(world, node, change);
+        }
+        else if (happened is VotersAppended appended)
+        {
+            _trace.OnVotersAppended(node, appended.Voters.Voters.Select(static voter => voter.Key.Node));
         }
         else if (happened is NodeCrashed && _leader == node)
         {

@@ -15,8 +15,8 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 internal sealed class PartitionSteps(LogIdentities identities) : IOracle
 {
-    private readonly Dictionary<(Uuid Topic, int Index), (ReplicationTrace Trace, int Epoch)> _traces =
-        [];
+    private readonly Dictionary<(Uuid Topic, int Index), (ReplicationTrace Trace, PartitionImage? Last)>
+        _traces = [];
 
     // The topic id that a partition name currently has on each node.
     private readonly Dictionary<(int Node, TopicPartition Partition), Uuid> _topics = [];
@@ -38,14 +38,19 @@ internal sealed class PartitionSteps(LogIdentities identities) : IOracle
                 var key = (topic.Id, partition.Index);
                 if (!_traces.TryGetValue(key, out var known))
                 {
-                    known = (new ReplicationTrace(), -1);
+                    known = (new ReplicationTrace(), null);
                 }
-                if (partition.PartitionEpoch > known.Epoch)
+                if (partition.PartitionEpoch > (known.Last?.PartitionEpoch ?? -1))
                 {
-                    _traces[key] = (known.Trace, partition.PartitionEpoch);
+                    _traces[key] = (known.Trace, partition);
                     var name = new TopicPartition(topic.Name, partition.Index);
                     identities.OnReplicas(name, partition.Replicas);
-                    Judge(world, node, name, known.Trace.OnDecided(Of(partition)));
+                    if (known.Last is { } last && IsRecreated(last, partition))
+                    {
+                        world.Trace.Fact(partition.Leader, new ReplicaReplaced(name));
+                        known.Trace.OnRestarted(partition.Leader, Offset.Zero, Offset.Zero);
+                    }
+                    Judge(world, node, name, known.Trace.OnDecided(Of(partition, known.Last)));
                 }
             }
         }
@@ -73,14 +78,28 @@ internal sealed class PartitionSteps(LogIdentities identities) : IOracle
         }
     }
 
-    private static PartitionDecision Of(PartitionImage partition) => new(
+    /// <summary>
+    /// The recovery state outlasts an unclean election, and excuses no later election of a complete replica.
+    /// </summary>
+    private static PartitionDecision Of(PartitionImage partition, PartitionImage? before) => new(
         partition.Leader,
         partition.LeaderEpoch,
         partition.PartitionEpoch,
         Ids(partition.Replicas),
         Ids(partition.Isr),
         Ids(partition.Elr),
-        partition.IsRecovering);
+        partition.IsRecovering && partition.Leader != NodeId.None
+            && (before is not { IsRecovering: true } || !IsComplete(before, partition)));
+
+    private static bool IsComplete(PartitionImage before, PartitionImage after) =>
+        before.Isr.Concat(before.Elr).Contains(after.Leader.Value) && !IsRecreated(before, after);
+
+    /// <summary>
+    /// Whether an operator's unclean election has given the leader an empty log in another directory.
+    /// </summary>
+    private static bool IsRecreated(PartitionImage before, PartitionImage after) =>
+        after is { IsRecovering: true, Leader.Value: >= 0 and var id } && before.Leader == NodeId.None
+        && before.DirectoryOf(id) != after.DirectoryOf(id);
 
     private static List<NodeId> Ids(IEnumerable<int> nodes) => [.. nodes.Select(static id => new NodeId(id))];
 

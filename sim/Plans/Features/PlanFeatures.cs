@@ -15,6 +15,22 @@ internal static class PlanFeatures
         new(Damage, OneIn: 10, FaultSchedule.AddDamage),
 
         // The shape of the cluster, and its operators
+        new("strict", OneIn: 1, static (plan, _) => plan with { IsStrict = true }),
+        new("more-voters", OneIn: 4, ClusterFeatures.MoreVoters),
+        new("changing-voters", OneIn: 4, ClusterFeatures.ChangingVoters)
+        {
+            Marks = [new("client.voter-added", 500), new("client.voter-removed", 500)],
+        },
+        new("operator", OneIn: 4, ClusterFeatures.Operator)
+        {
+            Marks = [new("client.broker-unregistered", 1_000), new("replica-throttled", 1_000)],
+        },
+        new("lagging-followers", OneIn: 3, ClusterFeatures.LaggingFollowers)
+        {
+            Marks = [new("follower-lagged", 1_000)],
+        },
+        new("overlapping-outages", OneIn: 3, ClusterFeatures.OverlappingOutages),
+        new("all-permissions", OneIn: 2, ClusterFeatures.AllPermissions) { NeedsSecurity = true },
 
         // Groups and transactions
 
@@ -34,5 +50,6 @@ internal static class PlanFeatures
         new(Shards, OneIn: 2, static (plan, _) => PlanDraw.WithShards(plan, ShardsMax)),
 
         // Faults
+        new("quiet", OneIn: 6, ClusterFeatures.Quiet),
     ];
 }

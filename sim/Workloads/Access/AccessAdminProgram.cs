@@ -40,6 +40,12 @@ internal sealed class AccessAdminProgram(
             await Create(new Acl(
                 AclResource.Topic, tenant.Topic, SimUsers.Principal(tenant.User), AclOperation.All));
         }
+        foreach (var tenant in _tenants.Where(static tenant => tenant.TriesAllApis).Take(1))
+        {
+            var user = SimUsers.Principal(tenant.User);
+            await Create(new Acl(AclResource.Group, Acl.Wildcard, user, AclOperation.All));
+            await Create(new Acl(AclResource.TransactionalId, Acl.Wildcard, user, AclOperation.All));
+        }
         while (client.Expected.IsWorkTime && _tenants.Count > 0)
         {
             await Change(_tenants[_random.Below(_tenants.Count)]);
@@ -65,7 +71,9 @@ internal sealed class AccessAdminProgram(
     {
         0 => SetPassword(tenant),
         1 => _random.Chance(1, 3) ? DeletePassword(tenant) : SetPassword(tenant),
-        < 9 => _random.Below(AclsMax) < _acls.Count - 1 ? DeleteAcl() : Create(NewAcl(tenant)),
+        < 9 => _random.Below(tenant.TriesAllApis ? 3 * AclsMax : AclsMax) < _acls.Count - 1
+            ? DeleteAcl()
+            : Create(tenant.TriesAllApis ? Widened(NewAcl(tenant)) : NewAcl(tenant)),
         < 13 => SetQuota(EntityOf(tenant), _random.Between(1_000, 12_000), isTimed: true),
         13 => SetQuota([User(SimUsers.Node)], _random.Between(1, 1_000), isTimed: true),
         14 => SetQuota([User(SimUsers.App)], _random.Between(20_000, 100_000), isTimed: false),
@@ -109,6 +117,26 @@ internal sealed class AccessAdminProgram(
             Permission = _random.Chance(1, 4) ? AclPermission.Deny : AclPermission.Allow,
             Host = _random.Chance(1, 6) ? SimNode.HostOf(new NodeId(tenant.Id)) : Acl.Wildcard,
         };
+    }
+
+    /// <summary>
+    /// Gives the ACL any type of resource and any operation. No tenant may ever alter the cluster.
+    /// </summary>
+    private Acl Widened(Acl acl)
+    {
+        AclResource[] resources = [AclResource.Topic, AclResource.Group, AclResource.TransactionalId];
+        AclOperation[] operations =
+        [
+            AclOperation.Describe, AclOperation.DescribeConfigs, AclOperation.AlterConfigs,
+            AclOperation.Create, AclOperation.Delete, AclOperation.Alter,
+        ];
+        if (_random.Chance(3, 5))
+        {
+            acl = acl with { Operation = operations[_random.Below(operations.Length)] };
+        }
+        return acl.Operation is not (AclOperation.Alter or AclOperation.All) && _random.Chance(1, 5)
+            ? new(AclResource.Cluster, Acl.ClusterName, acl.Principal, acl.Operation)
+            : acl with { Resource = resources[_random.Below(resources.Length)] };
     }
 
     private async EngineTask Create(Acl acl)

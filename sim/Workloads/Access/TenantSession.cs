@@ -6,7 +6,6 @@ using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
-using Testbed.Wire.Records;
 
 namespace Testbed.Sim.Workloads;
 
@@ -58,11 +57,12 @@ internal sealed class TenantSession(
     private async EngineTask<bool> SendTwo(int generation)
     {
         var call = login with { SentAt = client.Expected.Now };
-        var first = _random.Below(20) switch
+        var first = _random.Below(_plan.TriesAllApis ? 40 : 20) switch
         {
             < 9 => Produce(call),
             < 17 => Fetch(call),
             < 19 => Describe(call),
+            >= 20 => new PermissionProbes(client, call, connection, oracles.Acls).SendAny(_random),
             _ => security is { HasAuthorizer: true, AllowsWithoutAcl: false } ? Grant(call) : Describe(call),
         };
         var probe = connection.Send<MetadataResponse>(
@@ -91,7 +91,7 @@ internal sealed class TenantSession(
 
     private async EngineTask<IResponse?> Produce(TenantCall call)
     {
-        var batch = NewBatch();
+        var batch = FillerBatch.Of(client.Shard, _random, ValueBytesMax);
         var request = new ProduceRequest
         {
             Acks = -1,
@@ -187,19 +187,5 @@ internal sealed class TenantSession(
         var isAllowed = error != ErrorCode.TopicAuthorizationFailed;
         client.Shard.Trace.Mark(isAllowed ? "client.access-allowed" : "client.access-denied");
         oracles.Acls.OnDecision(call, operation, topic, isAllowed);
-    }
-
-    private RecordData NewBatch()
-    {
-        var builder = new RecordBatchBuilder(client.Shard.Buffers);
-        var value = new byte[_random.Between(1, ValueBytesMax)];
-        _random.Fill(value);
-        builder.Begin(RecordBatchOptions.Default);
-        builder.Append(client.Shard.WallMs, default, value);
-        var built = builder.Build();
-        var bytes = built.Span.ToArray();
-        built.Release();
-        builder.Release();
-        return RecordData.Copied(bytes);
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Testbed.Client;
@@ -8,21 +9,27 @@ using Testbed.Node.Quorum;
 using Testbed.Node.Settings;
 using Testbed.Sim.Plans;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Runs;
 
 /// <summary>
-/// Formats the disks of new nodes with the super users' SCRAM credentials, as `testbed format --add-scram`
-/// does. Each format runs in a separate simulation, so that no fault can interrupt it.
+/// Formats the disks of new nodes, as `testbed format` does, if the plan has a format or SCRAM credentials.
+/// Each format runs in a separate simulation, so that no fault can interrupt it.
 /// </summary>
-internal sealed class ScramFormat(ScramMechanism scram)
+internal sealed class ClusterFormat(Plan plan)
 {
     private const long FormatMsMax = 60_000;
+
+    private ScramMechanism? Scram => plan.Security is { } it ? SimUsers.ScramOf(it.Mechanism) : null;
 
     /// <summary>Call before the node's first unit of work.</summary>
     public void Apply(World world, SimNode node, NodeSettings settings)
     {
-        var credentials = SimUsers.SuperUsers.Select(user => CredentialOf(world, user)).ToList();
+        if (Scram is null && plan.Format is null)
+        {
+            return;
+        }
         var scratch = new World(~world.Seed);
         var options = new NodeOptions { DiskNames = [.. node.Disks.Select(static disk => disk.Name)] };
         string? problem = "the format has not finished";
@@ -45,10 +52,36 @@ internal sealed class ScramFormat(ScramMechanism scram)
         }
 
         async EngineTask Format(IShard shard) =>
-            problem = await NodeFormat.Run(shard, settings, new() { FirstRecords = credentials });
+            problem = await NodeFormat.Run(shard, settings, OptionsOf(world, node.Id));
     }
 
-    private IMetadataRecord CredentialOf(World world, string user)
+    private NodeFormatOptions OptionsOf(World world, NodeId node) => new()
+    {
+        FirstRecords =
+        [
+            .. plan.Format?.MetadataVersion is { } version ? LevelsAt(version) : [],
+            .. Scram is { } scram ? SimUsers.SuperUsers.Select(user => CredentialOf(world, scram, user)) : [],
+        ],
+        InitialVoters = plan.Format?.Voters is { } ids && ids.Contains(node.Value)
+            ? [.. ids.Select(id => VoterOf(world, new NodeId(id)))]
+            : [],
+    };
+
+    private static IEnumerable<IMetadataRecord> LevelsAt(short version) => Features.OfNewCluster
+        .Where(static it => it.Name != Features.EligibleLeaderReplicas)
+        .Select(it => new FeatureLevelRecord
+        {
+            Name = it.Name,
+            FeatureLevel = it.Name == Features.MetadataVersion ? version : it.Level,
+        });
+
+    private static Voter VoterOf(World world, NodeId id) =>
+        new(new ReplicaKey(id, world.Stream("voter-directory", id.Value).NextUuid()))
+        {
+            Endpoints = [new("CONTROLLER", new(SimNode.HostOf(id), NodeProperties.ControllerPort))],
+        };
+
+    private static IMetadataRecord CredentialOf(World world, ScramMechanism scram, string user)
     {
         var credential = new ScramCredential(user, scram);
         var salt = Encoding.UTF8.GetBytes($"salt of {user}");

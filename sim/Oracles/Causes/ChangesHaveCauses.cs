@@ -1,0 +1,57 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Models.Histories;
+using Testbed.Node.Followers;
+using Testbed.Node.Metadata;
+using Testbed.Node.Quorum;
+using Testbed.Node.Replication;
+using Testbed.Sim.Runs;
+using Testbed.Wire;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Checks that a quiet cluster holds no election in the quorum, fences no broker, shrinks no ISR and
+/// truncates no log. A log goes offline only after a fault.
+/// </summary>
+internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbances) : IOracle
+{
+    public const string PromiseId = "E4";
+
+    private readonly Dictionary<TopicPartition, Instant> _changedAt = [];
+
+    AppendEvents IOracle.Reads => AppendEvents.None;
+
+    public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
+    {
+        var words = happened switch
+        {
+            QuorumRoleChanged change => $"the node becomes {change.Role} in quorum epoch {change.Epoch}",
+            BrokerChanged { IsActive: false } change => $"broker {change.Broker} is fenced",
+            BrokerRegistering => "the broker registers again",
+            PartitionChanged { Before: { } before, After: var after } change
+                when before.Isr.Except(after.Isr).Any(after.Replicas.Contains)
+                    && IsSteady(change.Partition) && !disturbances.HasSlowLogs =>
+                $"the ISR of {change.Partition} shrinks to {string.Join(',', after.Isr)}",
+            IsrChangeRefused refusal when time.MsSince(disturbances.ChangedAt) > Disturbances.SettleMs =>
+                $"an ISR change of {refusal.Partition} gets {refusal.Error.KafkaName()}",
+            LogTruncated log when log.StartOffset < log.EndOffset && IsSteady(log.Partition) =>
+                $"{log.Partition} is truncated to {log.EndOffset}",
+            LogWentOffline log when !disturbances.HasHadFault => $"{log.Partition} goes offline",
+            _ => null,
+        };
+        if (words is not null && !world.Damage.IsAny && disturbances.IsQuietSince(time))
+        {
+            world.Fail(new BrokenPromise(PromiseId, $"{words}, which no fault or operator explains"), node);
+        }
+        if (happened is FollowingBegan began)
+        {
+            _changedAt[began.Partition] = time;
+        }
+    }
+
+    private bool IsSteady(TopicPartition partition) =>
+        cluster.World.Now.MsSince(_changedAt.GetValueOrDefault(partition)) > Disturbances.SettleMs;
+}

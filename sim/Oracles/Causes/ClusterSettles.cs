@@ -1,0 +1,122 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Node.Controller;
+using Testbed.Node.Replication;
+using Testbed.Sim.Runs;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Checks that a quiet cluster ends each passing state within seconds, while its clients keep working. The
+/// deadline at the end of a run is so long that a periodic check or a timeout could hide a missing step.
+/// </summary>
+internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
+{
+    public const string PromiseId = "V4";
+
+    private const long LookEveryMs = 250;
+    private const long LimitMs = 3_000;
+
+    // A state's text contains its offset or epoch, so progress starts its time anew.
+    private Dictionary<string, Instant> _seenSince = [];
+    private Instant _lookAt;
+
+    public void Look()
+    {
+        var now = cluster.World.Now;
+        if (now < _lookAt)
+        {
+            return;
+        }
+        var earlier = _seenSince;
+        (_seenSince, _lookAt) = ([], now.PlusMs(LookEveryMs));
+        foreach (var (state, limitMs) in disturbances.IsQuietSince(now) ? PassingStates() : [])
+        {
+            var since = _seenSince[state] = earlier.GetValueOrDefault(state, now);
+            if (now.MsSince(since) > limitMs)
+            {
+                var words = $"since {since}, without any fault, {state}";
+                cluster.World.Fail(new BrokenPromise(PromiseId, words), NodeId.None);
+            }
+        }
+    }
+
+    private IEnumerable<(string State, long LimitMs)> PassingStates()
+    {
+        var image = cluster.Oracles.NewestMetadata;
+        foreach (var state in cluster.Machines.Select(machine => OfNode(machine, image)).OfType<string>())
+        {
+            yield return (state, LimitMs);
+        }
+        foreach (var topic in image.Topics)
+        {
+            foreach (var partition in topic.Partitions)
+            {
+                var name = $"{topic.Name}-{partition.Index} in partition epoch {partition.PartitionEpoch}";
+                foreach (var id in partition.Replicas)
+                {
+                    if (OfReplica(topic, partition, id) is { } state)
+                    {
+                        yield return ($"replica {id} of {name} {state}", LimitMs);
+                    }
+                }
+                if (partition.Replicas[0] is var first && first != partition.Leader.Value
+                    && partition.Isr.Contains(first))
+                {
+                    yield return ($"{name} lacks its preferred leader", cluster.Machines.Max(BalancingMs));
+                }
+            }
+        }
+    }
+
+    private static long BalancingMs(BrokerMachine machine) =>
+        machine.Setting("auto.leader.rebalance.enable") == "false" ? long.MaxValue
+        : LimitMs + 1_000 * long.Min(machine.Setting("leader.imbalance.check.interval.seconds", 300), 86_400);
+
+    private string? OfNode(BrokerMachine machine, MetadataImage image)
+    {
+        var id = machine.Node.Id;
+        return machine.Running is not { Metadata: var own, Quorum: { } quorum } ? $"node {id} is starting"
+            : own.Controller == NodeId.None ? $"node {id} knows no controller"
+            : own.Image.AppliedEnd < Offset.Max(image.AppliedEnd, quorum.LogEnd)
+                ? $"node {id} has applied the metadata only up to {own.Image.AppliedEnd}"
+            : machine.IsBroker && image.Broker(id) is not { IsActive: true } ? $"broker {id} is not active"
+            : cluster.Machines.Count > 1 && quorum.Voters.Find(id) is not null
+                && MetadataVersions.LevelOf(image) >= MetadataVersions.WithControllers
+                && !image.Controllers.Any(one => one.ControllerId == id.Value)
+                ? $"controller {id} is not registered"
+            : null;
+    }
+
+    private string? OfReplica(TopicImage topic, PartitionImage partition, int id)
+    {
+        if (partition.Leader == NodeId.None || Find(partition.Leader.Value) is not { IsLeader: true } leader)
+        {
+            return "has no leader";
+        }
+        if (Find(id) is not { Log: var log } own || own.Epoch != partition.LeaderEpoch)
+        {
+            return "is not in the leader's epoch";
+        }
+        var isComplete = partition.Isr.Count == partition.Replicas.Count;
+        return !partition.Isr.Contains(id) && MayBeThrottled(topic) ? null
+            : log.EndOffset < leader.Log.EndOffset ? $"lags at offset {log.EndOffset}"
+            : !partition.Isr.Contains(id) ? "is outside the ISR"
+            : !isComplete ? null
+            : partition.IsReassigned ? "waits for the end of its reassignment"
+            : own.HighWatermark < log.EndOffset ? $"keeps its high watermark at {own.HighWatermark}"
+            : log.StartOffset < leader.Log.StartOffset ? $"keeps its log start at {log.StartOffset}"
+            : partition.DirectoryOf(id) != log.LogDir.Id ? "is in another directory than the metadata says"
+            : null;
+
+        Partition? Find(int node) =>
+            cluster.Machine(node).Running?.Partitions.Find(topic.Id, partition.Index);
+    }
+
+    private bool MayBeThrottled(TopicImage topic) =>
+        cluster.Oracles.NewestMetadata.Configs(new ConfigResource(ConfigResourceType.Topic, topic.Name)).Keys
+            .Any(static name => name.EndsWith(".throttled.replicas", StringComparison.Ordinal));
+}

@@ -1,0 +1,49 @@
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Sim.Plans;
+using Testbed.Sim.Runs;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Checks that no node closes the connection of an orderly peer without a cause, and that no such peer gives
+/// up waiting for a response.
+/// </summary>
+internal sealed class ConnectionsStayOpen(Cluster cluster, Disturbances disturbances)
+{
+    public const string PromiseId = "E2";
+
+    public void OnClosing(NodeId closer, SimConnection connection, CloseReason reason)
+    {
+        var (world, peer) = (cluster.World, connection.RemoteNode);
+        if (world.Damage.IsAny || !disturbances.IsOrderly(closer) || !disturbances.IsOrderly(peer))
+        {
+            return;
+        }
+        var isExplained = reason != CloseReason.Malformed && (connection.IsAccepted
+            ? connection.IsHalfOpen || MayTurnAway(cluster.Machine(closer.Value), peer)
+            : reason != CloseReason.Timeout || MayTimeOut(closer, connection));
+        if (!isExplained)
+        {
+            var words = $"the connection to machine {peer} is closed ({reason}), which no fault explains";
+            world.Fail(new BrokenPromise(PromiseId, words), closer);
+        }
+    }
+
+    /// <summary>
+    /// A fault can delay a login until its deadline, or a request until the session has ended.
+    /// </summary>
+    private bool MayTurnAway(BrokerMachine server, NodeId peer) =>
+        server.IsStopping || server.Running is null || !disturbances.IsTimely
+        || (cluster.Plan.Security is not null && IsDelayed(peer, cluster.World.Now));
+
+    private bool MayTimeOut(NodeId sender, SimConnection connection) =>
+        cluster.World.Now.MsSince(connection.WaitsSince) < ResponsesArePrompt.ResponseMaxMs
+        || connection.IsHalfOpen || disturbances.HasSlowLogs || IsDelayed(sender, connection.WaitsSince)
+        || disturbances.MovedAt.PlusMs(Disturbances.SettleMs) >= connection.WaitsSince;
+
+    private bool IsDelayed(NodeId sender, Instant since) =>
+        !disturbances.IsQuietSince(since) || disturbances.WasTroubled(sender, since)
+        || (!cluster.Has(sender) && cluster.Plan.Clients.Any(static client => client is AccessAdminPlan));
+}

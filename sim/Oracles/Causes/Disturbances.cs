@@ -1,0 +1,203 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Node.Metadata;
+using Testbed.Node.Quorum;
+using Testbed.Node.Replication;
+using Testbed.Sim.Faults;
+using Testbed.Sim.Plans;
+using Testbed.Sim.Runs;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Records until when faults and operators have disturbed the cluster. It observes the machines and the
+/// network instead of the plan, so a fault that has no effect explains nothing.
+/// </summary>
+internal sealed class Disturbances(Cluster cluster) : IOracle
+{
+    /// <summary>
+    /// The effects of a disturbance show within this time, which exceeds the quorum's fetch timeout.
+    /// </summary>
+    public const long SettleMs = 3_000;
+
+    /// <summary>Elections and registrations prolong a disturbance, but for no longer than this.</summary>
+    private const long AftermathMaxMs = 15_000;
+
+    private const long FirstSettleMs = 500;
+
+    private readonly Dictionary<NodeId, Instant> _troubledUntil = [];
+    private readonly Dictionary<int, ClientPlan> _clients = cluster.Plan.Clients.ToDictionary(it => it.Id);
+    private Instant _faultUntil;
+    private Instant _quietFrom = new Instant(0).PlusMs(FirstSettleMs);
+
+    AppendEvents IOracle.Reads => AppendEvents.None;
+
+    /// <summary>False if the plan's delays or timeouts explain anything that depends on time.</summary>
+    public bool IsTimely { get; private set; } = PlanPace.HasUsualDelays(cluster.Plan);
+
+    /// <summary>When a partition was last created, deleted or changed, or a log was opened.</summary>
+    public Instant ChangedAt { get; private set; }
+
+    /// <summary>
+    /// When a partition last changed its leader or replicas, or was deleted; 0 if none has.
+    /// </summary>
+    public Instant MovedAt { get; private set; }
+
+    /// <summary>Until when faults have hindered the traffic between nodes.</summary>
+    public Instant HinderedUntil { get; private set; }
+
+    /// <summary>
+    /// Whether tiny segments or writes may keep the logs from keeping up with the producers.
+    /// </summary>
+    public bool HasSlowLogs => cluster.World.Options.Knobs is var it
+        && (it.SegmentHalvings, it.SegmentOffsets, it.BatchesPerWrite, it.BytesPerWrite)
+        != (0, Knobs.Usual.SegmentOffsets, Knobs.Usual.BatchesPerWrite, Knobs.Usual.BytesPerWrite);
+
+    public bool HasHadFault => _faultUntil != default;
+
+    public bool HasHadDiskFault { get; private set; }
+
+    public bool HasDeletedRecords { get; private set; }
+
+    private Instant Now => cluster.World.Now;
+
+    /// <summary>Returns null for a node.</summary>
+    public ClientPlan? ClientOf(NodeId machine) => _clients.GetValueOrDefault(machine.Value);
+
+    /// <summary>
+    /// Whether the machine's errors and delays need a cause. Other clients provoke them on purpose.
+    /// </summary>
+    public bool IsOrderly(NodeId machine) => ClientOf(machine) is null or ProducerPlan or ConsumerPlan
+        or GroupMemberPlan or DeleterPlan or ReassignerPlan or MoverPlan or TunerPlan or CommittedReaderPlan
+        or TransactionalProducerPlan or TransformerPlan or VersionChangerPlan or AccessAdminPlan;
+
+    /// <summary>
+    /// Whether the nodes have been free of disturbances and their effects from this time on.
+    /// </summary>
+    public bool IsQuietSince(Instant time)
+    {
+        Look();
+        return IsTimely && _quietFrom < time;
+    }
+
+    /// <summary>
+    /// Until when a fault has hit the machine's process or disks, or a client's links; 0 if none has.
+    /// </summary>
+    public Instant TroubledUntil(NodeId machine) =>
+        Instant.Max(_troubledUntil.GetValueOrDefault(machine), cluster.World.Node(machine).PausedUntil);
+
+    public bool WasTroubled(NodeId machine, Instant time) =>
+        TroubledUntil(machine) is var until && until != default && until.PlusMs(SettleMs) >= time;
+
+    /// <summary>
+    /// Whether a fault has ever reset or refused connections, which looks like the death of a process.
+    /// </summary>
+    public bool HasHadReset { get; private set; }
+
+    public void OnHindered(Link link, Instant until)
+    {
+        if (cluster.Has(link.From.Id) && cluster.Has(link.To.Id))
+        {
+            HinderedUntil = Instant.Max(HinderedUntil, until);
+            Disturb(until);
+        }
+        else
+        {
+            Trouble(cluster.Has(link.From.Id) ? link.To.Id : link.From.Id, until);
+        }
+    }
+
+    public void OnDecided(ControllerStep step)
+    {
+        if (step.Response is UnregisterBrokerResponse { ErrorCode: ErrorCode.None })
+        {
+            Disturb(Now);
+        }
+        else if (step.Request is CreateTopicsRequest or CreatePartitionsRequest or DeleteTopicsRequest)
+        {
+            (ChangedAt, MovedAt) = (Now, step.Request is DeleteTopicsRequest ? Now : MovedAt);
+        }
+    }
+
+    public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
+    {
+        switch (happened)
+        {
+            case NodeCrashed or NodeStarted { Incarnation: > 1 }:
+                Trouble(node, time);
+                break;
+            case FaultBegan { Kind: ConnectionReset.Named or RefusedConnect.Named or HalfOpen.Named }:
+                HasHadReset = true;
+                break;
+            case VotersAppended change when change.Voters.Find(node) is null:
+                Disturb(time);    // an operator has removed the quorum's leader
+                break;
+            case QuorumStateRead:
+                IsTimely &= PlanPace.HasUsualTimeouts(cluster.Machines);
+                break;
+            case QuorumRoleChanged or BrokerChanged:
+                Prolong();
+                break;
+            case PartitionChanged change:
+                var isMove = change.Before?.LeaderEpoch != change.After.LeaderEpoch;
+                (ChangedAt, MovedAt) = (time, isMove ? time : MovedAt);
+                break;
+            case LogOpened or LeadershipBegan or FollowingBegan:
+                ChangedAt = time;
+                break;
+            case LogStartMoved or SegmentsDeleted:
+                HasDeletedRecords |= LogFacts.PartitionOf(happened)?.Topic != MetadataQuorum.Topic;
+                break;
+            default:
+                break;
+        }
+    }
+
+    public void Look()
+    {
+        foreach (var machine in cluster.Machines)
+        {
+            HasHadDiskFault |= machine.DiskTroubles > 0;
+            if (machine.Node.Shard is null || machine.IsStopping || machine.DiskTroubles > 0
+                || machine.Node.ConnectRefusals > 0)
+            {
+                Trouble(machine.Node.Id, Now);
+            }
+            else if (machine.Node.PausedUntil > _faultUntil)
+            {
+                Disturb(machine.Node.PausedUntil);
+            }
+            else if (machine.Running is not { } node || (Now <= _quietFrom && !HasLeader(node)))
+            {
+                Prolong();
+            }
+        }
+    }
+
+    private static bool HasLeader(Testbed.Node.Node node) => node.Quorum!.LiveLeader != NodeId.None;
+
+    private void Trouble(NodeId machine, Instant until)
+    {
+        _troubledUntil[machine] = Instant.Max(_troubledUntil.GetValueOrDefault(machine), until);
+        if (cluster.Has(machine))
+        {
+            Disturb(until);
+        }
+    }
+
+    private void Disturb(Instant until) =>
+        (_faultUntil, _quietFrom) =
+            (Instant.Max(_faultUntil, until.PlusMs(1)), Instant.Max(_quietFrom, until.PlusMs(SettleMs)));
+
+    private void Prolong()
+    {
+        if (Now.MsSince(_faultUntil) < AftermathMaxMs)
+        {
+            _quietFrom = Instant.Max(_quietFrom, Now.PlusMs(HasHadFault ? SettleMs / 2 : FirstSettleMs));
+        }
+    }
+}

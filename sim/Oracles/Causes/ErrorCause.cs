@@ -1,0 +1,38 @@
+using System;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>The circumstances that can explain an error response.</summary>
+[Flags]
+internal enum ErrorCause
+{
+    None = 0,
+
+    /// <summary>The error belongs to the protocol or to the workload, and other oracles judge it.</summary>
+    Protocol = 1,
+
+    /// <summary>A fault has lately hit the cluster or the sender.</summary>
+    Fault = 2,
+
+    /// <summary>A fault has hit the cluster or the sender at any earlier time.</summary>
+    EarlierFault = 4,
+
+    DiskFault = 8,
+
+    /// <summary>
+    /// A partition was lately created or changed, or the sender has not noticed an earlier move yet.
+    /// </summary>
+    Change = 16,
+
+    /// <summary>Retention or a client has deleted records.</summary>
+    Deletion = 32,
+
+    /// <summary>A Produce request of the sender has failed before.</summary>
+    FailedProduce = 64,
+
+    /// <summary>A quota or a small limit is set.</summary>
+    Limit = 128,
+
+    /// <inheritdoc cref="Disturbances.HasSlowLogs"/>
+    SlowLogs = 256,
+}

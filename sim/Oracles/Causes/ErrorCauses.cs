@@ -1,0 +1,79 @@
+using Testbed.Sim.Plans;
+using Testbed.Wire;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Lists what explains each error that an orderly client or a node can get. Nothing explains the others.
+/// </summary>
+internal static class ErrorCauses
+{
+    private const ErrorCause Unrest = ErrorCause.Fault | ErrorCause.Change;
+
+    /// <param name="call">The request.</param>
+    /// <param name="error">An error in its response.</param>
+    /// <param name="client">The sender; null for a node.</param>
+    public static ErrorCause Of(ServedCall call, ErrorCode error, ClientPlan? client) =>
+        call.Exchange.Policy.IsOfController ? OfControllers(call, error)
+        : IsOfWorkload(call.Api, error, client) ? ErrorCause.Protocol
+        : OfBrokers(error);
+
+    private static ErrorCause OfControllers(ServedCall call, ErrorCode error) => error switch
+    {
+        ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch or ErrorCode.UnknownLeaderEpoch
+            or ErrorCode.NotController or ErrorCode.IneligibleReplica => ErrorCause.Fault,
+
+        // A new controller asks each bootstrap server for the leader, also itself.
+        ErrorCode.InvalidRequest when call.Sender == call.Node => ErrorCause.Fault,
+
+        // Snapshots may follow each other so closely that a fetch loses its records or its snapshot.
+        ErrorCode.SnapshotNotFound or ErrorCode.KafkaStorageError => Unrest,
+        _ => ErrorCause.None,
+    };
+
+    private static ErrorCause OfBrokers(ErrorCode error) => error switch
+    {
+        ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch or ErrorCode.UnknownLeaderEpoch
+            or ErrorCode.LeaderNotAvailable or ErrorCode.ReplicaNotAvailable or ErrorCode.OffsetNotAvailable
+            or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.NotCoordinator
+            or ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress
+            or ErrorCode.TransactionCoordinatorFenced => Unrest,
+        ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend or ErrorCode.RequestTimedOut =>
+            Unrest | ErrorCause.SlowLogs,
+        ErrorCode.InvalidReplicationFactor => ErrorCause.Fault,
+        ErrorCode.KafkaStorageError or ErrorCode.CorruptMessage => ErrorCause.DiskFault,
+        ErrorCode.OffsetOutOfRange => ErrorCause.Deletion | Unrest,
+        ErrorCode.OutOfOrderSequenceNumber => ErrorCause.FailedProduce | ErrorCause.Fault,
+
+        // The fetch that a follower interrupts may arrive after the one that has closed its session.
+        ErrorCode.FetchSessionIdNotFound => ErrorCause.EarlierFault | ErrorCause.Limit | ErrorCause.Change,
+        ErrorCode.InvalidFetchSessionEpoch => ErrorCause.Fault,
+        ErrorCode.ThrottlingQuotaExceeded or ErrorCode.MessageTooLarge => ErrorCause.Limit,
+        _ => ErrorCause.None,
+    };
+
+    private static bool IsOfWorkload(ApiKey api, ErrorCode error, ClientPlan? client) => error switch
+    {
+        ErrorCode.TopicAlreadyExists or ErrorCode.InvalidPartitions or ErrorCode.NoReassignmentInProgress
+            or ErrorCode.InvalidReplicaAssignment or ErrorCode.InvalidUpdateVersion => true,
+        ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId =>
+            api == ApiKey.Metadata || client is OperatorPlan,
+        ErrorCode.MemberIdRequired or ErrorCode.RebalanceInProgress or ErrorCode.UnknownMemberId
+            or ErrorCode.IllegalGeneration or ErrorCode.StaleMemberEpoch or ErrorCode.FencedMemberEpoch
+            or ErrorCode.GroupIdNotFound => client is GroupMemberPlan or TransformerPlan,
+        ErrorCode.FencedInstanceId or ErrorCode.UnreleasedInstanceId =>
+            client is GroupMemberPlan { Instance: not null },
+        ErrorCode.UnstableOffsetCommit => client is TransformerPlan,
+        ErrorCode.ConcurrentTransactions or ErrorCode.ProducerFenced or ErrorCode.InvalidProducerEpoch
+            or ErrorCode.InvalidTxnState or ErrorCode.InvalidProducerIdMapping
+            or ErrorCode.TransactionAbortable or ErrorCode.OperationNotAttempted =>
+            client is null or TransactionalPlan,
+        ErrorCode.UnknownLeaderEpoch or ErrorCode.FencedLeaderEpoch => client is TopicLifePlan,
+
+        // Old versions get these errors in place of CONCURRENT_TRANSACTIONS.
+        ErrorCode.NotEnoughReplicas => client is TransactionalPlan,
+        ErrorCode.CoordinatorLoadInProgress => api == ApiKey.TxnOffsetCommit,
+        ErrorCode.ResourceNotFound => client is AccessAdminPlan,
+        _ => false,
+    };
+}

@@ -1,0 +1,101 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Node.Coordinators;
+using Testbed.Sim.Plans;
+using Testbed.Sim.Runs;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Checks that each error response has one of the causes that <see cref="ErrorCauses"/> lists for it. The
+/// sender's retry would hide a needless error.
+/// </summary>
+internal sealed class ErrorsHaveCauses(Cluster cluster, Disturbances disturbances)
+{
+    public const string PromiseId = "E1";
+
+    /// <summary>A change reaches all brokers in this time, and a client acts on an error.</summary>
+    private const long NoticeMs = 1_500;
+
+    // The first error of each sender since a partition last moved.
+    private readonly Dictionary<(NodeId Sender, NodeId Server, ApiKey Api), Instant> _toldAt = [];
+    private readonly HashSet<NodeId> _failedProducers = [];
+
+    public void OnResponse(ServedCall call)
+    {
+        if (call.Errors.Count == 0 || !disturbances.IsOrderly(call.Sender))
+        {
+            return;
+        }
+        var present = CausesOf(call);
+        foreach (var error in call.Errors)
+        {
+            if ((ErrorCauses.Of(call, error, disturbances.ClientOf(call.Sender)) & present) == 0)
+            {
+                var words = $"{call} got {error.KafkaName()}, which no fault or operator explains";
+                cluster.World.Fail(new BrokenPromise(PromiseId, words), call.Node);
+            }
+        }
+        if (call.Api == ApiKey.Produce)
+        {
+            _failedProducers.Add(call.Sender);
+        }
+    }
+
+    private ErrorCause CausesOf(ServedCall call)
+    {
+        var (sender, since) = (call.Sender, call.BeganAt);
+        var isHit = !disturbances.IsQuietSince(since) || disturbances.WasTroubled(sender, since);
+        var wasHit = isHit || disturbances.HasHadFault || disturbances.TroubledUntil(sender) != default;
+        return ErrorCause.Protocol
+            | If(isHit, ErrorCause.Fault)
+            | If(wasHit, ErrorCause.EarlierFault)
+            | If(disturbances.HasHadDiskFault, ErrorCause.DiskFault)
+            | If(FollowsChange(call), ErrorCause.Change)
+            | If(disturbances.HasDeletedRecords, ErrorCause.Deletion)
+            | If(_failedProducers.Contains(sender), ErrorCause.FailedProduce)
+            | If(disturbances.HasSlowLogs, ErrorCause.SlowLogs)
+            | If(HasLimit(call), ErrorCause.Limit);
+
+        static ErrorCause If(bool isSo, ErrorCause cause) => isSo ? cause : ErrorCause.None;
+    }
+
+    private bool FollowsChange(ServedCall call)
+    {
+        if (call.BeganAt.MsSince(disturbances.ChangedAt) <= NoticeMs || IsPreparing(call))
+        {
+            return true;
+        }
+        var key = (call.Sender, call.Node, call.Api);
+        if (_toldAt.GetValueOrDefault(key) < disturbances.MovedAt)
+        {
+            _toldAt[key] = cluster.World.Now;
+        }
+        return call.BeganAt.MsSince(_toldAt.GetValueOrDefault(key)) <= NoticeMs;
+    }
+
+    /// <summary>
+    /// Whether the broker switches a log to another directory, or a coordinator's topic does not exist yet.
+    /// </summary>
+    private bool IsPreparing(ServedCall call)
+    {
+        if (call.Request is FindCoordinatorRequest request)
+        {
+            var topic = request.KeyType == 0 ? GroupCoordinator.Topic : TransactionCoordinator.Topic;
+            return cluster.Oracles.NewestMetadata.Topic(topic) is null;
+        }
+        var replicas = cluster.Machines.SelectMany(static one => one.Running?.Partitions.All ?? []);
+        return replicas.Any(static replica => replica.IsLocked);
+    }
+
+    private bool HasLimit(ServedCall call) => call.Api switch
+    {
+        ApiKey.Fetch => call.Server.Setting("max.incremental.fetch.session.cache.slots") is not null,
+        ApiKey.Produce => cluster.Plan.Clients.Any(static client => client is TunerPlan),
+        _ => cluster.Plan.Clients.Any(static client => client is AccessAdminPlan { LimitsRates: true }),
+    };
+}

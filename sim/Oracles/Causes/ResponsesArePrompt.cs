@@ -1,0 +1,87 @@
+using System.Collections.Generic;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Node.Replication;
+using Testbed.Node.Requests.Fetching;
+using Testbed.Sim.Runs;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Checks that a waiting fetch ends once it has something to return, and that a quiet cluster answers other
+/// requests soon. A missed wake-up only costs time, so no other oracle notices it.
+/// </summary>
+internal sealed class ResponsesArePrompt(Cluster cluster, Disturbances disturbances)
+{
+    public const string PromiseId = "E3";
+
+    /// <summary>Allows for a dozen slow syncs in a row.</summary>
+    public const long ResponseMaxMs = 1_900;
+
+    private const long WakeMaxMs = 50;
+
+    private Instant Now => cluster.World.Now;
+
+    public void Look(ServedCall call)
+    {
+        var waitedMs = Now.MsSince(call.BeganAt);
+        if (call.Request is FetchRequest fetch)
+        {
+            LookAtFetch(call, fetch);
+        }
+        else if (waitedMs > ResponseMaxMs && call.Api is not (ApiKey.JoinGroup or ApiKey.SyncGroup)
+            && disturbances.IsOrderly(call.Sender) && disturbances.IsQuietSince(call.BeganAt)
+            && Now.MsSince(disturbances.ChangedAt) > ResponseMaxMs && !disturbances.HasSlowLogs)
+        {
+            Fail(call, $"has no response after {waitedMs} ms, which no fault explains");
+        }
+    }
+
+    private void LookAtFetch(ServedCall call, FetchRequest fetch)
+    {
+        var isOfQuorum = call.Exchange.Policy.IsOfController;
+        var parts = (call.Exchange.Waiter as FetchHandler.FetchRun)?.WaitingParts;
+        if (!disturbances.IsTimely || (isOfQuorum ? !disturbances.IsQuietSince(call.BeganAt) : parts is null))
+        {
+            return;
+        }
+        var hasNews = parts?.Exists(part => HasNews(call, fetch, part)) ?? HasMetadata(call, fetch);
+        call.DueAt = Instant.Min(call.DueAt, hasNews ? Now : Now.PlusMs(int.Max(0, fetch.MaxWaitMs)));
+
+        // The time of a quorum's fetch includes its read.
+        var slackMs = isOfQuorum ? 5 * WakeMaxMs : WakeMaxMs;
+        if (Now.MsSince(Instant.Max(call.DueAt, call.Server.Node.PausedUntil)) > slackMs)
+        {
+            Fail(call, $"still waits, although it was due at {call.DueAt}");
+        }
+    }
+
+    private static bool HasMetadata(ServedCall call, FetchRequest fetch) =>
+        call.Server.Running?.Quorum is { } quorum && fetch.Topics is [{ Partitions: [var part] }]
+        && (quorum.HighWatermark.Value > part.HighWatermark || quorum.FlushedEnd.Value > part.FetchOffset);
+
+    private bool HasNews(ServedCall call, FetchRequest fetch, FetchPart part)
+    {
+        if (part is not { Error: ErrorCode.None, Partition: { } replica }
+            || part.Spec.FetchOffset < replica.Log.StartOffset.Value)
+        {
+            return false;
+        }
+        var isFollower = cluster.Has(call.Sender);
+        var end = isFollower ? replica.Log.WrittenEnd
+            : fetch.IsolationLevel == 0 ? replica.HighWatermark
+            : replica.LastStableOffset;
+
+        // A throttle may have withheld the records that the fetch has found.
+        var mayBeThrottled = isFollower && end == part.Bound
+            && (replica.Leading?.IsOutOfSync(call.Sender.Value) == true
+                || call.BeganAt.MsSince(disturbances.ChangedAt) < ResponseMaxMs);
+        return replica.IsRemoved || (isFollower && !replica.IsLeader)
+            || (end.Value > part.Spec.FetchOffset && fetch.MinBytes <= 1 && !mayBeThrottled);
+    }
+
+    private void Fail(ServedCall call, string words) =>
+        cluster.World.Fail(new BrokenPromise(PromiseId, $"{call} {words}"), call.Node);
+}

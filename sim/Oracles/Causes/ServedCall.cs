@@ -1,0 +1,29 @@
+using System.Collections.Generic;
+using Testbed.Foundation;
+using Testbed.Node.Requests;
+using Testbed.Sim.Runs;
+using Testbed.Wire;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>A request that a node has begun to serve.</summary>
+internal sealed record ServedCall(
+    BrokerMachine Server, NodeId Sender, Exchange Exchange, IRequest Request, Instant BeganAt)
+{
+    private readonly int _incarnation = Server.Node.Incarnation;
+
+    public NodeId Node => Server.Node.Id;
+
+    public ApiKey Api => Request.ApiKey;
+
+    /// <summary>The error codes in all parts of the response, once it is encoded.</summary>
+    public List<ErrorCode> Errors => Exchange.Writer.Errors!;
+
+    /// <summary>When a waiting fetch must end, because of new records or its deadline.</summary>
+    public Instant DueAt { get; set; } = Instant.Never;
+
+    public bool IsOver =>
+        Exchange.IsCompleted || Exchange.IsAbandoned || Server.Node.Shard?.Incarnation != _incarnation;
+
+    public override string ToString() => $"{Api} of machine {Sender}";
+}

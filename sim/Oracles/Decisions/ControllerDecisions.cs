@@ -1,0 +1,137 @@
+using System.Collections.Generic;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Node.Metadata;
+using Testbed.Node.Quorum;
+using Testbed.Sim.Runs;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Judges each decision of an active controller by a separate model of its rules. It also checks that
+/// sessions end on time, and that a broker answers a forwarded request as the controller did.
+/// </summary>
+internal sealed class ControllerDecisions(Cluster cluster, Disturbances disturbances) : IOracle
+{
+    public const string PromiseId = "C10";
+
+    private const long SlackMs = 200;
+
+    private readonly SortedDictionary<int, ControllerTerm> _terms = [];
+    private readonly Dictionary<NodeId, Uuid> _incarnations = [];    // of the running brokers
+    private readonly HashSet<(string Host, uint Digest)> _answers = [];
+    private readonly BufferPool _buffers = new(retainedBytesMax: 1 << 16, poison: false);
+
+    AppendEvents IOracle.Reads => AppendEvents.None;
+
+    private Instant Now => cluster.World.Now;
+
+    public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
+    {
+        if (happened is ControllerBegan)
+        {
+            _terms[node.Value] = new ControllerTerm(cluster.Machine(node.Value), time);
+        }
+        else if (happened is BrokerRegistering registration)
+        {
+            _incarnations[node] = registration.Incarnation;
+        }
+        else if (happened is QuorumRoleChanged or MetadataStopped or NodeCrashed)
+        {
+            _terms.Remove(node.Value);
+        }
+    }
+
+    public void OnDecided(NodeId node, ControllerStep decided)
+    {
+        if (decided is { Request: { } request, Access.Who: { } who } && IsForwarded(request.ApiKey))
+        {
+            _answers.Add((who.Host, DigestOf(request, decided.Response!, decided.Access.Version)));
+        }
+        if (!_terms.TryGetValue(node.Value, out var term))
+        {
+            return;
+        }
+        var (step, contactCount) = (new JudgedStep(decided, term, Now), term.Contacts.Count);
+        term.Image = step.After;
+        BrokerDecisions.Judge(step);
+        TopicDecisions.Judge(step);
+        ReplicaDecisions.Judge(step);
+        FeatureDecisions.Judge(step);
+        if (step.HasRecords || term.Contacts.Count > contactCount)
+        {
+            JudgeFencing(step);
+            PartitionDecisions.Judge(step);
+        }
+        if (step.Problem is { } problem)
+        {
+            var cause = step.Request is null ? "" : $" on {step.Request.ApiKey}";
+            Fail(
+                node, $"the decision{cause} at metadata offset {step.Before.AppliedEnd} is wrong: {problem}");
+        }
+    }
+
+    public void OnResponse(ServedCall call, IResponse response)
+    {
+        if (IsForwarded(call.Api) && response.ThrottleTimeMs == 0
+            && call.Errors is not [ErrorCode.RequestTimedOut or ErrorCode.ClusterAuthorizationFailed, ..]
+            && call.Request is not ElectLeadersRequest { TopicPartitions: null }    // may have no error field
+            && !_answers.Contains(
+                (call.Exchange.Remote.Host, DigestOf(call.Request, response, call.Exchange.Version))))
+        {
+            Fail(call.Node, $"no controller has given the response to {call}");
+        }
+    }
+
+    public void Look()
+    {
+        foreach (var term in _terms.Values)
+        {
+            foreach (var broker in term.Image?.LiveBrokers ?? [])
+            {
+                var since = term.SilentSince(broker.Id.Value);
+                var due = Instant.Max(since.PlusMs(term.SessionMs), term.Machine.Node.PausedUntil);
+                if (Now.MsSince(due) > SlackMs && disturbances.IsTimely)
+                {
+                    Fail(term.Machine.Node.Id, $"broker {broker.Id} is silent since {since}, but not fenced");
+                }
+            }
+        }
+    }
+
+    private static bool IsForwarded(ApiKey api) =>
+        api is ApiKey.CreateTopics or ApiKey.DeleteTopics or ApiKey.CreatePartitions or ApiKey.ElectLeaders
+            or ApiKey.AlterPartitionReassignments or ApiKey.ListPartitionReassignments
+            or ApiKey.UpdateFeatures or ApiKey.UnregisterBroker;
+
+    private void JudgeFencing(JudgedStep step)
+    {
+        foreach (var broker in step.Request is null ? step.Before.LiveBrokers : [])
+        {
+            var machine = cluster.Machine(broker.Id.Value);
+            var mayBeDead = machine.Running is null || machine.IsStopping || disturbances.HasHadReset
+                || _incarnations.GetValueOrDefault(broker.Id) != broker.IncarnationId
+                || !disturbances.IsTimely;
+            var silentMs = Now.MsSince(step.Term.SilentSince(broker.Id.Value));
+            step.Require(
+                !step.After.Broker(broker.Id)!.IsFenced || mayBeDead
+                    || silentMs + SlackMs > step.Term.SessionMs,
+                $"broker {broker.Id} is fenced after only {silentMs} ms of silence");
+        }
+    }
+
+    private uint DigestOf(IRequest request, IResponse response, short version)
+    {
+        var writer = new WireWriter(_buffers);
+        request.Write(writer, version);
+        response.Write(writer, version);
+        var digest = Crc32C.Of(writer.Written.Span);
+        writer.Release();
+        return digest;
+    }
+
+    private void Fail(NodeId node, string words) =>
+        cluster.World.Fail(new BrokenPromise(PromiseId, words), node);
+}

@@ -1,0 +1,64 @@
+using System;
+using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Node.Metadata;
+using Testbed.Wire;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>A decision of the controller, and the first rule of the model that it breaks.</summary>
+internal sealed class JudgedStep(ControllerStep step, ControllerTerm term, Instant now)
+{
+    /// <summary>
+    /// A new controller may know for this long that a broker is dead, before it fences that broker.
+    /// </summary>
+    private const long FirstReportsMs = 100;
+
+    public IRequest? Request => step.Request;
+
+    public IResponse? Response => step.Response;
+
+    public MetadataImage Before => step.Before;
+
+    public MetadataImage After => step.After;
+
+    public ControllerTerm Term => term;
+
+    public Instant Now => now;
+
+    public bool HasRecords => After.AppliedEnd != Before.AppliedEnd;
+
+    /// <summary>The broker that the decision may treat as one that has lost records, or -1.</summary>
+    public int Doubted { get; set; } = -1;
+
+    public string? Problem { get; private set; }
+
+    /// <summary>Whether the controller certainly counts the broker as alive.</summary>
+    public bool IsConfirmed(int broker) =>
+        term.Contacts.ContainsKey(broker)
+        && now.MsSince(Instant.Max(term.BeganAt, term.Machine.Node.PausedUntil)) > FirstReportsMs;
+
+    public void Require(bool isKept, string rule) => Problem ??= isKept ? null : rule;
+
+    /// <summary>
+    /// Requires the error of one of the refusals that apply, or no error if none applies. Returns true for a
+    /// rightful success. The oracles of access judge denials and quotas.
+    /// </summary>
+    public bool Expect(ErrorCode error, params ReadOnlySpan<(bool Applies, ErrorCode Error)> refusals)
+    {
+        var expected = ErrorCode.None;
+        foreach (var refusal in refusals)
+        {
+            if (refusal.Applies && (expected == ErrorCode.None || refusal.Error == error))
+            {
+                expected = refusal.Error;
+            }
+        }
+        if (error != expected
+            && error is not (ErrorCode.TopicAuthorizationFailed or ErrorCode.ThrottlingQuotaExceeded))
+        {
+            Problem ??= $"the result must be {expected.KafkaName()}, but is {error.KafkaName()}";
+        }
+        return error == ErrorCode.None && expected == ErrorCode.None;
+    }
+}

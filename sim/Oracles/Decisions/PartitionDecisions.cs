@@ -1,0 +1,178 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// The rules for leaders, ISRs, ELRs and replicas that hold in every decision, whatever its request.
+/// </summary>
+internal sealed class PartitionDecisions(
+    JudgedStep step, string topic, PartitionImage before, PartitionImage after)
+{
+    private const string UncleanSetting = "unclean.leader.election.enable";
+
+    private bool HasElr => ImageFacts.HasElr(step.After);
+
+    private bool IsUncleanEnabled => string.Equals(
+        ImageFacts.Config(step.After, topic, UncleanSetting) ?? step.Term.Machine.Setting(UncleanSetting),
+        "true",
+        StringComparison.OrdinalIgnoreCase);
+
+    private bool IsForced => step.Request is ElectLeadersRequest { ElectionType: 1 };
+
+    private bool IsOfLeader => step.Request is AlterPartitionRequest;
+
+    private bool IsElection => after.Leader != before.Leader && after.Leader != NodeId.None;
+
+    private bool IsUnclean => IsElection && !IsOfLeader && !Complete.Contains(after.Leader.Value);
+
+    private bool KeepsElr => HasElr && after.Isr.Count < after.Replicas.Count
+        && after.Isr.Count < ImageFacts.MinInSync(step.After, topic);
+
+    /// <summary>The replicas that had all committed records before the decision.</summary>
+    private IEnumerable<int> Complete => before.Isr.Concat(before.Elr);
+
+    public static void Judge(JudgedStep step)
+    {
+        foreach (var topic in step.After.Topics)
+        {
+            var known = step.Before.Topic(topic.Id);
+            foreach (var after in topic.Partitions)
+            {
+                var before = ImageFacts.Find(known, after.Index) ?? after;
+                new PartitionDecisions(step, topic.Name, before, after).Judge();
+            }
+        }
+    }
+
+    private void Judge()
+    {
+        JudgeState();
+        if (!ReferenceEquals(before, after))
+        {
+            JudgeLeader();
+            JudgeMembers();
+            JudgeReplicas();
+        }
+        else if (step.Before.Topic(topic) is not null)
+        {
+            Require(
+                !HasElr || after.Leader == NodeId.None || (ImageFacts.HasElr(step.Before)
+                    && ImageFacts.MinInSync(step.After, topic) <= ImageFacts.MinInSync(step.Before, topic)),
+                "a stricter min.insync.replicas needs a new partition epoch");
+        }
+    }
+
+    private void JudgeState()
+    {
+        if (after.Leader == NodeId.None)
+        {
+            var candidates = IsUncleanEnabled ? after.Replicas
+                : after.Isr.Count > 0 ? after.Isr
+                : after.Elr.Count > 0 ? after.Elr
+                : after.LastKnownElr;
+            Require(!candidates.Any(CanLead), "an eligible replica must be elected");
+            Require(
+                after.Isr.Count + after.Elr.Count + after.LastKnownElr.Count > 0,
+                "some replica must stay a candidate");
+        }
+        else
+        {
+            Require(after.LastKnownElr.Count == 0, "an election must clear the last leader");
+            Require(!after.Elr.Any(after.IsLost), "a lost replica must leave the ELR");
+            Require(
+                !after.IsReassigned || !TargetsOf(after).All(id => after.Isr.Contains(id) && CanLead(id)),
+                "the reassignment must end, because all targets are in sync");
+        }
+        Require(after.Elr.Count == 0 || KeepsElr, "the ELR must be empty");
+    }
+
+    private void JudgeLeader()
+    {
+        var (old, leader) = (before.Leader.Value, after.Leader.Value);
+        var isPreferred = leader == after.Replicas[0] && (step.Request is ElectLeadersRequest
+            || (step.Request is null
+                && step.Term.Machine.Setting("auto.leader.rebalance.enable") != "false"));
+        Require(leader == old || !CanLead(old) || isPreferred, "a working leader must stay");
+        Require(
+            after.LeaderEpoch > before.LeaderEpoch
+                == (leader != old || before.Replicas.Except(after.Replicas).Any()),
+            "exactly a new leader or a removed replica starts a leader epoch");
+        Require(
+            !IsElection || step.Term.Contacts.ContainsKey(leader)
+                || after.Leader == step.Term.Machine.Node.Id,
+            "a new leader must have contacted this controller");
+        if (IsUnclean)
+        {
+            var isLast = before.LastKnownElr.Contains(leader) && Complete.All(id => id == step.Doubted);
+            Require(IsUncleanEnabled || IsForced || isLast, "an unclean election must be allowed");
+            Require(!Complete.Any(CanLead), "a replica with all records must be preferred");
+            Require(
+                after is { IsRecovering: true, Isr.Count: 1, Elr.Count: 0 },
+                "an unclean leader must recover alone");
+        }
+        else if (!IsForced && !IsOfLeader)
+        {
+            Require(after.IsRecovering == before.IsRecovering, "the recovery state must stay");
+        }
+        if (HasElr && after.Leader == NodeId.None && after.Replicas.Contains(old))
+        {
+            Require(after.LastKnownElr.SequenceEqual([old]), "the last leader must be remembered");
+        }
+    }
+
+    private void JudgeMembers()
+    {
+        Require(after.Elr.All(Complete.Contains), "only a member of the ISR may join the ELR");
+        if (!IsOfLeader)
+        {
+            Require(
+                !before.Isr.Except(after.Isr).Any(CanLead), "only the leader may drop a working follower");
+            Require(
+                after.Isr.Except(before.Isr).All(id => id == after.Leader.Value
+                    || (after.Leader == NodeId.None && before.Elr.Contains(id))),
+                "only the leader may add a follower to the ISR");
+        }
+        if (KeepsElr && !IsUnclean && !IsForced)
+        {
+            var dropped = Complete.Intersect(after.Replicas).Except(after.Isr).Except(after.Elr);
+            Require(
+                dropped.All(id => id == step.Doubted || after.IsLost(id)),
+                "a replica that leaves too small an ISR must stay eligible");
+        }
+    }
+
+    private void JudgeReplicas()
+    {
+        if (before.IsReassigned && !after.IsReassigned
+            && step.Request is not AlterPartitionReassignmentsRequest)
+        {
+            Require(
+                after.Replicas.SequenceEqual(TargetsOf(before)) && after.Replicas.All(after.Isr.Contains),
+                "a reassignment must end with all its targets in sync");
+        }
+        Require(
+            step.Request is AssignReplicasToDirsRequest || IsForced || after.Replicas.All(id =>
+                before.DirectoryOf(id) == DirectoryIds.Unassigned
+                || before.DirectoryOf(id) == after.DirectoryOf(id)),
+            "a replica must keep its log directory");
+    }
+
+    private static IEnumerable<int> TargetsOf(PartitionImage it) => it.Replicas.Except(it.RemovingReplicas);
+
+    private bool CanLead(int id) => ImageFacts.IsOnline(step.After, after, id) && step.IsConfirmed(id);
+
+    private void Require(bool isKept, string rule)
+    {
+        if (!isKept)
+        {
+            var change = $"from ({ImageText.Of(before)}) to ({ImageText.Of(after)})";
+            step.Require(isKept, $"{rule}, but {topic}-{after.Index} goes {change}");
+        }
+    }
+}

@@ -1,0 +1,179 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Node.Quorum;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// The model of CreateTopics, CreatePartitions and DeleteTopics, with the placement of new replicas.
+/// </summary>
+internal static class TopicDecisions
+{
+    private const int NameLengthMax = 249;
+
+    public static void Judge(JudgedStep step)
+    {
+        switch (step.Request, step.Response)
+        {
+            case (CreateTopicsRequest request, CreateTopicsResponse response):
+                request.Topics.ForEach(topic => JudgeCreation(
+                    step, request, topic, response.Topics.Single(it => it.Name == topic.Name)));
+                break;
+            case (CreatePartitionsRequest request, CreatePartitionsResponse response):
+                request.Topics.ForEach(topic => JudgeGrowth(
+                    step, request, topic, response.Results.Single(it => it.Name == topic.Name).ErrorCode));
+                break;
+            case (DeleteTopicsRequest request, DeleteTopicsResponse response):
+                response.Responses.ForEach(result => JudgeDeletion(step, request, result));
+                break;
+            case (IncrementalAlterConfigsRequest { ValidateOnly: true }, _):
+            case (AlterConfigsRequest { ValidateOnly: true }, _):
+            case (AlterClientQuotasRequest { ValidateOnly: true }, _):
+                step.Require(!step.HasRecords, "a validation must change nothing");
+                break;
+            default:
+                break;
+        }
+    }
+
+    private static void JudgeCreation(
+        JudgedStep step,
+        CreateTopicsRequest request,
+        CreateTopicsRequestCreatableTopic topic,
+        CreateTopicsResponseCreatableTopicResult result)
+    {
+        var (image, name, machine) = (step.Before, topic.Name, step.Term.Machine);
+        var rows = topic.Assignments.OrderBy(static it => it.PartitionIndex).ToList();
+        var given = rows.Count > 0 ? rows.ConvertAll(static it => it.BrokerIds) : null;
+        var count = given?.Count
+            ?? (topic.NumPartitions == -1 ? machine.Setting("num.partitions", 1) : topic.NumPartitions);
+        var factor = given?[0].Count ?? (topic.ReplicationFactor == -1
+            ? machine.Setting("default.replication.factor", 1)
+            : topic.ReplicationFactor);
+        var isMalformed = request.Topics.Count(it => it.Name == name) > 1 || name == MetadataQuorum.Topic
+            || (given is not null && (topic.NumPartitions, topic.ReplicationFactor) != (-1, -1));
+        var hasGap = rows.Where(static (row, index) => row.PartitionIndex != index).Any();
+        var isMade = step.Expect(
+            result.ErrorCode,
+            (isMalformed, ErrorCode.InvalidRequest),
+            (!IsFreeName(image, name), ErrorCode.InvalidTopicException),
+            (image.Topic(name) is not null, ErrorCode.TopicAlreadyExists),
+            (topic.Configs.Count > 0 && result.ErrorCode != ErrorCode.None, ErrorCode.InvalidConfig),
+            (count < 1, ErrorCode.InvalidPartitions),
+            (count > Limits.PartitionsPerRequest, ErrorCode.PolicyViolation),
+            (given is null && !CanPlace(image, factor), ErrorCode.InvalidReplicationFactor),
+            (hasGap || !CanUse(image, given, factor), ErrorCode.InvalidReplicaAssignment));
+        if (RequireChange(step, name, isMade && !request.ValidateOnly) is { } made)
+        {
+            var configs = step.After.Configs(new ConfigResource(ConfigResourceType.Topic, name));
+            step.Require(
+                made.Id == result.TopicId && made.Partitions.Count == count
+                    && topic.Configs.TrueForAll(it => configs.ContainsKey(it.Name))
+                    && configs.All(
+                        it => topic.Configs.FindLast(one => one.Name == it.Key)?.Value == it.Value),
+                $"{name} must have exactly the requested partitions and configs");
+            JudgePlacement(step, [.. made.Partitions], given, factor);
+        }
+    }
+
+    private static void JudgeGrowth(
+        JudgedStep step, CreatePartitionsRequest request, CreatePartitionsRequestTopic topic, ErrorCode error)
+    {
+        var (image, name) = (step.Before, topic.Name);
+        var old = image.Topic(name)?.Partitions ?? [];
+        var factor = old is [var first, ..] ? first.Replicas.Count - first.AddingReplicas.Count : 1;
+        var given = topic.Assignments?.ConvertAll(static it => it.BrokerIds);
+        var added = topic.Count - old.Count;
+        var isMalformed = request.Topics.Count(it => it.Name == name) > 1 || name is ['_', '_', ..];
+        var fits = (given?.Count ?? added) == added && CanUse(image, given, factor);
+        var isMade = step.Expect(
+            error,
+            (isMalformed, ErrorCode.InvalidRequest),
+            (old.Count == 0, ErrorCode.UnknownTopicOrPartition),
+            (added < 1, ErrorCode.InvalidPartitions),
+            (added > Limits.PartitionsPerRequest, ErrorCode.PolicyViolation),
+            (given is null && !CanPlace(image, factor), ErrorCode.InvalidReplicationFactor),
+            (!fits, ErrorCode.InvalidReplicaAssignment));
+        if (RequireChange(step, name, isMade && !request.ValidateOnly) is { Partitions: var made })
+        {
+            step.Require(
+                made.Count == topic.Count && made.Take(old.Count).SequenceEqual(old),
+                $"{name} must keep its partitions and get the requested count");
+            JudgePlacement(step, [.. made.Skip(old.Count)], given, factor);
+        }
+    }
+
+    private static void JudgeDeletion(
+        JudgedStep step, DeleteTopicsRequest request, DeleteTopicsResponseDeletableTopicResult result)
+    {
+        var topic = result.Name is null ? step.Before.Topic(result.TopicId) : step.Before.Topic(result.Name);
+        var (name, id) = (topic?.Name ?? result.Name, topic?.Id ?? result.TopicId);
+        var mentions = request.TopicNames.Count(it => it == name)
+            + request.Topics.Count(it => it.Name is not null && it.Name == name)
+            + request.Topics.Count(it => !it.TopicId.IsZero && it.TopicId == id);
+        var isBoth =
+            request.Topics.Exists(it => it.Name is not null && it.Name == name && !it.TopicId.IsZero);
+        var isDeleted = step.Expect(
+            result.ErrorCode,
+            (mentions != 1 || isBoth, ErrorCode.InvalidRequest),
+            (step.Term.Machine.Setting("delete.topic.enable") == "false", ErrorCode.TopicDeletionDisabled),
+            (topic is null, name is null ? ErrorCode.UnknownTopicId : ErrorCode.UnknownTopicOrPartition));
+        step.Require(RequireChange(step, name ?? "", isDeleted) is null, $"{name} must be deleted");
+    }
+
+    /// <summary>
+    /// Requires that the topic changes exactly if it should. Returns the changed topic, or null.
+    /// </summary>
+    private static TopicImage? RequireChange(JudgedStep step, string name, bool shouldChange)
+    {
+        var after = step.After.Topic(name);
+        step.Require(
+            ReferenceEquals(step.Before.Topic(name), after) != shouldChange,
+            $"{name} must {(shouldChange ? "change" : "stay as it is")}");
+        return shouldChange ? after : null;
+    }
+
+    private static void JudgePlacement(
+        JudgedStep step, List<PartitionImage> partitions, List<List<int>>? given, long factor)
+    {
+        var image = step.Before;
+        var racks = long.Min(factor, HostsOf(image).DistinctBy(static it => it.Rack).Count());
+        foreach (var (index, it) in partitions.Index())
+        {
+            step.Require(
+                it.Isr.SequenceEqual(it.Replicas.Where(id => ImageFacts.IsActive(image, id)))
+                    && it.Leader.Value == it.Isr[0],
+                "a new partition's ISR must be its active replicas, and the first must lead");
+            var hosts = HostsOf(image).Where(host => it.Replicas.Contains(host.Id.Value)).ToList();
+            step.Require(
+                given?[index].SequenceEqual(it.Replicas) ?? (hosts.Count == factor
+                    && hosts.DistinctBy(static host => host.Rack).Count() == racks
+                    && it.Leader.Value == it.Replicas[0]),
+                "new replicas must be placed as requested, or else on distinct brokers and racks");
+        }
+        var leaders = int.Min(partitions.Count, HostsOf(image).Count(static it => it.IsActive));
+        step.Require(
+            given is not null || partitions.DistinctBy(static it => it.Leader).Count() == leaders,
+            "new leaders must be spread over the active brokers");
+    }
+
+    private static bool IsFreeName(MetadataImage image, string name) =>
+        name is { Length: > 0 and <= NameLengthMax } and not ("." or "..")
+        && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-')
+        && !image.Topics.Any(it => it.Name != name && it.Name.Replace('_', '.') == name.Replace('_', '.'));
+
+    private static IEnumerable<BrokerImage> HostsOf(MetadataImage image) =>
+        image.Brokers.Where(static it => it.IsFenced || !it.IsShuttingDown);
+
+    private static bool CanPlace(MetadataImage image, long factor) =>
+        factor >= 1 && factor <= HostsOf(image).Count() && HostsOf(image).Any(static it => it.IsActive);
+
+    private static bool CanUse(MetadataImage image, List<List<int>>? given, long factor) =>
+        given is null || given.TrueForAll(replicas => replicas.Count == factor
+            && ImageFacts.IsAssignment(image, replicas)
+            && replicas.Exists(id => ImageFacts.IsActive(image, id)));
+}

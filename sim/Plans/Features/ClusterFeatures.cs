@@ -1,0 +1,138 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Node.Requests.Quorum;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Sim.Plans;
+
+/// <summary>
+/// The features of generated plans that concern the quorum, the controller and replication.
+/// </summary>
+internal static class ClusterFeatures
+{
+    private const int ClusterAdmin = 610;
+    private const int QuorumAdmin = 611;
+    private const int FirstFault = 610_001;
+    private const int VotersMax = 5;
+
+    /// <summary>A cluster has formed and stored its first records by this time.</summary>
+    private const long FormedMs = 2_500;
+
+    public static Plan MoreVoters(Plan plan, Prng random)
+    {
+        var count = (int)random.Between(VotersMax - 1, VotersMax) - plan.Controllers.Count;
+        var added = plan.Nodes.Where(static node => !node.IsController).Take(count).ToList();
+        var nodes = plan.Nodes.Select(
+            node => added.Contains(node) ? node with { Roles = ["broker", "controller"] } : node);
+        return added.Count == 0 ? plan : plan with { Nodes = [.. nodes] };
+    }
+
+    public static Plan ChangingVoters(Plan plan, Prng random)
+    {
+        var first = plan.Controllers.Where(_ => random.Chance(2, 3)).Select(static id => id.Value);
+        var admin = new QuorumAdminPlan
+        {
+            Id = QuorumAdmin,
+            Topic = plan.Topics[0].Name,
+            PauseMsMax = random.Between(100, 1_500),
+        };
+        return plan.Nodes.Count == 1 ? plan : plan with
+        {
+            Format = random.Chance(1, 3) ? null : new FormatPlan { Voters = [.. first] },
+            Clients = [.. plan.Clients, admin],
+        };
+    }
+
+    /// <summary>Adds an operator. A single node gets one less often, because it has no elections.</summary>
+    public static Plan Operator(Plan plan, Prng random)
+    {
+        var admin = new ClusterAdminPlan
+        {
+            Id = ClusterAdmin,
+            Topic = plan.Topics[0].Name,
+            PauseMsMax = random.Between(80, 400),
+            IsRash = random.Chance(1, 3),
+        };
+        var version =
+            (short)random.Between(FormatPlan.LowestVersion(plan), MetadataVersions.WithEligibleLeaders);
+        return plan.Nodes.Count == 1 && random.Chance(2, 3) ? plan : plan with
+        {
+            Format = admin.IsRash && random.Chance(1, 2)
+                ? (plan.Format ?? new FormatPlan()) with { MetadataVersion = version }
+                : plan.Format,
+            Clients = [.. plan.Clients, admin],
+        };
+    }
+
+    /// <summary>
+    /// Stalls links between brokers for about replica.lag.time.max.ms, which then ends within the run.
+    /// </summary>
+    public static Plan LaggingFollowers(Plan plan, Prng random)
+    {
+        var lagMs = random.Between(1_500, 2_500);
+        var stalls = Enumerable.Range(0, 3).Select(_ => Shuffled(plan, random)).Select(ids =>
+            new Stall(ids[0], ids[1], random.Between(lagMs / 2, 3 * lagMs)) { AtMs = AnyTime(plan, random) });
+        return !CanFailOver(plan) ? plan : With(plan, stalls) with
+        {
+            Nodes =
+            [
+                .. plan.Nodes.Select(
+                    it => it with { Settings = it.Settings.SetItem("replica.lag.time.max.ms", $"{lagMs}") }),
+            ],
+        };
+    }
+
+    /// <summary>
+    /// Stops each broker shortly before the previous one returns, so that a partition's only running replica
+    /// is outdated. The first broker may be absent from the start, and so join a running cluster.
+    /// </summary>
+    public static Plan OverlappingOutages(Plan plan, Prng random)
+    {
+        var (outages, atMs) = (new List<Fault>(), AnyTime(plan, random));
+        foreach (var id in Shuffled(plan, random).Take(3))
+        {
+            var downMs = random.Between(700, 2_500);
+            var earlyMs = outages.Count == 0 && random.Chance(1, 4) ? atMs : 0;
+            Fault outage = earlyMs > 0 || random.Chance(1, 2)
+                ? new ProcessCrash(id, earlyMs + downMs)
+                : random.Chance(1, 2) ? new Restart(id, downMs - 1, 1) : new PowerCut(id, downMs);
+            outages.Add(outage with { AtMs = atMs - earlyMs });
+            atMs += downMs - random.Below(300);
+        }
+        return CanFailOver(plan) ? With(plan, outages.Where(it => it.AtMs < plan.DurationMs)) : plan;
+    }
+
+    /// <summary>
+    /// Keeps at most two early faults, so that little explains an error in the rest of the run.
+    /// </summary>
+    public static Plan Quiet(Plan plan, Prng random)
+    {
+        var early = plan.Faults.Where(it => it.AtMs < plan.DurationMs * 2 / 5).TakeLast(random.Below(3));
+        return plan.Promises == PromiseScope.Safety ? plan : plan with { Faults = [.. early] };
+    }
+
+    public static Plan AllPermissions(Plan plan, Prng _) => plan.Security is null ? plan : plan with
+    {
+        Clients =
+        [
+            .. plan.Clients.Select(static it => it is TenantPlan one ? one with { TriesAllApis = true } : it),
+        ],
+    };
+
+    private static bool CanFailOver(Plan plan) =>
+        plan.Faults.Count > 0 && plan.Topics.Any(static topic => topic.Replicas > 1);
+
+    private static long AnyTime(Plan plan, Prng random) =>
+        random.Between(long.Min(FormedMs, plan.DurationMs / 2), plan.DurationMs * 3 / 4);
+
+    private static List<int> Shuffled(Plan plan, Prng random) =>
+        [.. plan.Nodes.Where(it => it.IsBroker).Select(it => it.Id).OrderBy(_ => random.Next())];
+
+    private static Plan With(Plan plan, IEnumerable<Fault> faults)
+    {
+        var numbered = faults.Select((fault, i) => fault with { Id = FirstFault + plan.Faults.Count + i });
+        return plan with { Faults = [.. plan.Faults.Concat(numbered).OrderBy(static fault => fault.AtMs)] };
+    }
+}

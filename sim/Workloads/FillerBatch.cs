@@ -1,0 +1,23 @@
+using Testbed.Foundation;
+using Testbed.Wire;
+using Testbed.Wire.Records;
+
+namespace Testbed.Sim.Workloads;
+
+/// <summary>Builds a batch with one random record, for topics whose records no client follows.</summary>
+internal static class FillerBatch
+{
+    public static RecordData Of(IShard shard, Prng random, int valueBytesMax)
+    {
+        var builder = new RecordBatchBuilder(shard.Buffers);
+        var value = new byte[random.Between(1, valueBytesMax)];
+        random.Fill(value);
+        builder.Begin(RecordBatchOptions.Default);
+        builder.Append(shard.WallMs, default, value);
+        var built = builder.Build();
+        var bytes = built.Span.ToArray();
+        built.Release();
+        builder.Release();
+        return RecordData.Copied(bytes);
+    }
+}

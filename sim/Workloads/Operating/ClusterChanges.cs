@@ -1,0 +1,118 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Sim.Plans;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Workloads;
+
+/// <summary>
+/// An operator's changes of feature levels, of brokers, and of the configs that steer replication.
+/// </summary>
+internal sealed class ClusterChanges(AdminLine line, ClusterAdminPlan plan)
+{
+    private const string MinInSync = "min.insync.replicas";
+
+    private Prng Random => line.Random;
+
+    public static IEnumerable<(string Name, string? Value)> TopicConfigs(AdminLine line) =>
+        new (string, string?)[]
+        {
+            (MinInSync, line.OneOf("1", "2", "3")),
+            ("unclean.leader.election.enable", line.OneOf("true", "true", "false")),
+            ("leader.replication.throttled.replicas", line.OneOf("*", "*", "0:1,1:2")),
+            ("follower.replication.throttled.replicas", line.OneOf("*", "*", "0:2,1:1")),
+        }.Where(_ => line.Random.Chance(1, 2));
+
+    public async EngineTask Configure(string topic) => _ = await (Random.Below(6) switch
+    {
+        0 => Alter(
+            ConfigResourceType.Broker, [line.OneOf("", "", "1")], [(MinInSync, line.OneOf("1", "2", null))]),
+        < 3 => Throttle(Random.Between(300, 2_000)),
+        _ => Alter(
+            ConfigResourceType.Topic,
+            [topic],
+            [.. TopicConfigs(line).Select(it => line.Slips() ? (it.Name, null) : it)]),
+    });
+
+    /// <summary>Sets or lifts the replication throttles of all brokers. Returns true on success.</summary>
+    public EngineTask<bool> Throttle(long? bytesPerSecond)
+    {
+        var rate = bytesPerSecond is null ? null : $"{bytesPerSecond}";
+        return Alter(
+            ConfigResourceType.Broker,
+            line.Brokers.ConvertAll(static id => $"{id}"),
+            [("leader.replication.throttled.rate", rate), ("follower.replication.throttled.rate", rate)]);
+    }
+
+    public async EngineTask UpdateFeatures()
+    {
+        var current = line.Image.FeatureLevel(Features.MetadataVersion);
+        (string Name, long Level)[] levels =
+        [
+            (Features.MetadataVersion, current + Random.Between(-1, 6)),
+            (Features.EligibleLeaderReplicas, plan.IsRash ? Random.Below(2) : 1),
+            (line.Slips() ? "unknown.version" : "share.version", Random.Between(-1, 2)),
+        ];
+        var chosen = levels.OrderBy(_ => Random.Next()).Take(line.OneOf(1, 1, 2)).ToList();
+        await line.Send<UpdateFeaturesResponse>(version => new UpdateFeaturesRequest
+        {
+            FeatureUpdates = chosen.ConvertAll(it => Update(it.Name, (short)it.Level, version)),
+            TimeoutMs = AdminLine.TimeoutMs,
+            ValidateOnly = version > 0 && line.Slips(),
+        });
+    }
+
+    /// <summary>
+    /// Spares the brokers until the first fault, because other clients expect no failover before it.
+    /// </summary>
+    public async EngineTask Unregister()
+    {
+        var isAllowed = plan.IsRash
+            && line.Plan.Faults.Any(fault => new Instant(0).PlusMs(fault.AtMs) < line.Client.Expected.Now);
+        var request = new UnregisterBrokerRequest
+        {
+            BrokerId = isAllowed ? line.OneOf(line.Brokers) : AdminLine.UnknownNode,
+        };
+        var response = await line.Send<UnregisterBrokerResponse>(_ => request);
+        line.MarkIf(response is { ErrorCode: ErrorCode.None }, "client.broker-unregistered");
+    }
+
+    private UpdateFeaturesRequestFeatureUpdateKey Update(string name, short level, short version)
+    {
+        var isDowngrade = (level < line.Image.FeatureLevel(name)) != line.Slips();
+        return new()
+        {
+            Feature = name,
+            MaxVersionLevel = level,
+            AllowDowngrade = version == 0 && isDowngrade,
+            UpgradeType = version > 0 && isDowngrade ? line.OneOf<sbyte>(2, 2, 3, 4) : (sbyte)1,
+        };
+    }
+
+    private async EngineTask<bool> Alter(
+        ConfigResourceType type, List<string> names, List<(string Name, string? Value)> configs)
+    {
+        var request = new IncrementalAlterConfigsRequest
+        {
+            ValidateOnly = line.Slips(),
+            Resources = names.ConvertAll(name => new IncrementalAlterConfigsRequestAlterConfigsResource
+            {
+                ResourceType = (sbyte)type,
+                ResourceName = name,
+                Configs = configs.ConvertAll(static it => new IncrementalAlterConfigsRequestAlterableConfig
+                {
+                    Name = it.Name,
+                    Value = it.Value,
+                    ConfigOperation =
+                        (sbyte)(it.Value is null ? ConfigOperation.Delete : ConfigOperation.Set),
+                }),
+            }),
+        };
+        return await line.Send<IncrementalAlterConfigsResponse>(_ => request) is { } response
+            && !request.ValidateOnly
+            && response.Responses.TrueForAll(static it => it.ErrorCode == ErrorCode.None);
+    }
+}

@@ -1,0 +1,193 @@
+using System.Collections.Generic;
+using System.Collections.Immutable;
+using System.Linq;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Node.Coordinators;
+using Testbed.Node.Quorum;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Workloads;
+
+/// <summary>
+/// An operator's requests about its own topics. No client reads these topics, so they may lose records in
+/// unclean elections. The oracles of logs and replicas still follow them.
+/// </summary>
+internal sealed class ScratchTopics(AdminLine line)
+{
+    private const int PartitionsMax = 3;
+    private const int ValueBytesMax = 1_000;
+
+    /// <summary>The last two collide.</summary>
+    private static ImmutableArray<string> Names { get; } = ["ops", "ops.a", "ops_a"];
+
+    public List<TopicImage> Existing => [.. Names.Select(line.Image.Topic).OfType<TopicImage>()];
+
+    private Prng Random => line.Random;
+
+    private int TimeoutMs => line.Slips() ? 0 : AdminLine.TimeoutMs;
+
+    public string AnyName() => Existing is [_, ..] all && !line.Slips() ? line.OneOf(all).Name : NewName();
+
+    public async EngineTask Create() =>
+        await line.Send<CreateTopicsResponse>(version => new CreateTopicsRequest
+        {
+            Topics = OnceOrTwice(NewTopic()),
+            TimeoutMs = TimeoutMs,
+            ValidateOnly = version > 0 && line.Slips(),
+        });
+
+    public async EngineTask Delete()
+    {
+        var name = AnyName();
+        var id = line.Image.Topic(name)?.Id ?? AdminLine.UnknownId;
+        var entry = new DeleteTopicsRequestDeleteTopicState { Name = line.OneOf(name, null) };
+        entry.TopicId = (entry.Name is null) != line.Slips() ? id : Uuid.Zero;
+        await line.Send<DeleteTopicsResponse>(version => new DeleteTopicsRequest
+        {
+            TopicNames = version < 6 ? OnceOrTwice(name) : [],
+            Topics = version < 6 ? []
+                : line.Slips() ? [new() { Name = name }, new() { TopicId = id }]
+                : [entry],
+            TimeoutMs = TimeoutMs,
+        });
+    }
+
+    public async EngineTask Grow()
+    {
+        var topic = new CreatePartitionsRequestTopic
+        {
+            Name = line.Slips() ? GroupCoordinator.Topic : AnyName(),
+            Count = line.Slips() ? int.MaxValue : (int)Random.Between(2, PartitionsMax),
+        };
+        var factor = line.Image.Topic(topic.Name)?.Partitions[0].Replicas.Count ?? 1;
+        topic.Assignments = Random.Chance(1, 2) ? null : [new() { BrokerIds = Replicas(factor) }];
+        await line.Send<CreatePartitionsResponse>(_ => new CreatePartitionsRequest
+        {
+            Topics = OnceOrTwice(topic),
+            TimeoutMs = TimeoutMs,
+            ValidateOnly = line.Slips(),
+        });
+    }
+
+    public async EngineTask Reassign()
+    {
+        var name = AnyName();
+        var (index, replicas) = (AnyIndex(name), Random.Chance(1, 4) ? null : Replicas(AnyFactor()));
+        await line.Send<AlterPartitionReassignmentsResponse>(version => new AlterPartitionReassignmentsRequest
+        {
+            Topics =
+                [new() { Name = name, Partitions = [new() { PartitionIndex = index, Replicas = replicas }] }],
+            AllowReplicationFactorChange = version == 0 || Random.Chance(2, 3),
+            TimeoutMs = TimeoutMs,
+        });
+        await line.Send<ListPartitionReassignmentsResponse>(_ => new ListPartitionReassignmentsRequest
+        {
+            Topics = Random.Chance(1, 2)
+                ? null
+                : [new() { Name = name, PartitionIndexes = [AnyIndex(name)] }],
+            TimeoutMs = TimeoutMs,
+        });
+    }
+
+    /// <summary>Asks for an election. Only preferred elections concern the topics of other clients.</summary>
+    public async EngineTask Elect(string shared) => await line.Send<ElectLeadersResponse>(version =>
+    {
+        var type = (sbyte)(version == 0 ? 0 : line.Slips() ? 2 : Random.Below(2));
+        var name = type == 0 ? line.OneOf(shared, AnyName()) : AnyName();
+        return new ElectLeadersRequest
+        {
+            ElectionType = type,
+            TopicPartitions = type == 0 && Random.Chance(1, 3)
+                ? null
+                : [new() { Topic = name, Partitions = [.. Enumerable.Range(0, PartitionsMax)] }],
+            TimeoutMs = TimeoutMs,
+        };
+    });
+
+    /// <summary>Describes the cluster. The Metadata request may create its topic.</summary>
+    public async EngineTask Describe()
+    {
+        var name = NewName();
+        await line.Send<MetadataResponse>(version => new MetadataRequest
+        {
+            Topics = version > 0 && line.Slips() ? null : [new() { Name = name }],
+            AllowAutoTopicCreation = version < 4 || Random.Chance(1, 2),
+        });
+        await line.Send<DescribeClusterResponse>(version => new DescribeClusterRequest
+        {
+            EndpointType = version > 0 ? line.OneOf<sbyte>(1, 1, 2, 3) : (sbyte)1,
+            IncludeFencedBrokers = version > 1 && Random.Chance(1, 2),
+        });
+        await line.Send<DescribeTopicPartitionsResponse>(_ => new DescribeTopicPartitionsRequest
+        {
+            Topics = Random.Chance(1, 2) ? [] : [new() { Name = name }, new() { Name = AnyName() }],
+            ResponsePartitionLimit = Random.Below(10),
+            Cursor = Random.Chance(1, 2) ? null : new() { TopicName = name, PartitionIndex = AnyIndex(name) },
+        });
+    }
+
+    public async EngineTask Fill()
+    {
+        if (Existing is [_, ..] all && line.OneOf(all) is var topic
+            && line.OneOf(topic.Partitions) is { Leader.Value: >= 0 } partition)
+        {
+            var data = new ProduceRequestPartitionProduceData
+            {
+                Index = partition.Index,
+                Records = FillerBatch.Of(line.Client.Shard, Random, ValueBytesMax),
+            };
+            await line.SendTo<ProduceResponse>(partition.Leader.Value, new ProduceRequest
+            {
+                Acks = 1,
+                TimeoutMs = AdminLine.TimeoutMs,
+                TopicData = [new() { TopicId = topic.Id, PartitionData = [data] }],
+            });
+        }
+    }
+
+    private CreateTopicsRequestCreatableTopic NewTopic()
+    {
+        var (count, factor, isManual) = ((int)Random.Between(1, 2), AnyFactor(), Random.Chance(1, 3));
+        var topic = new CreateTopicsRequestCreatableTopic
+        {
+            Name = NewName(),
+            NumPartitions = line.Slips() ? line.OneOf(-1, 0, int.MaxValue) : isManual ? -1 : count,
+            ReplicationFactor =
+                (short)(line.Slips() ? line.OneOf(-1, 0, line.Brokers.Count + 1) : isManual ? -1 : factor),
+            Configs = [new() { Name = "segment.ms", Value = line.Slips() ? "soon" : "500" }],
+        };
+        foreach (var (name, value) in ClusterChanges.TopicConfigs(line))
+        {
+            topic.Configs.Add(new() { Name = name, Value = value });
+        }
+        while (isManual && count-- > 0)
+        {
+            var index = line.Slips() ? count + 1 : count;
+            topic.Assignments.Add(new() { PartitionIndex = index, BrokerIds = Replicas(factor) });
+        }
+        return topic;
+    }
+
+    private List<int> Replicas(int count)
+    {
+        var replicas = line.Brokers.OrderBy(_ => Random.Next()).Take(count).ToList();
+        return !line.Slips() ? replicas
+            : line.OneOf<List<int>>(replicas[1..], [.. replicas, replicas[0]], [AdminLine.UnknownNode]);
+    }
+
+    private string NewName() => line.Slips()
+        ? line.OneOf("", "..", "ops?", new string('o', 250), MetadataQuorum.Topic)
+        : line.OneOf<string>(Names);
+
+    private int AnyFactor() => int.Min(line.OneOf(1, 2, 2, 3), line.Brokers.Count);
+
+    private int AnyIndex(string name) =>
+        (line.Image.Topic(name)?.Partitions.Count ?? 1) is var count && line.Slips()
+            ? line.OneOf(-1, count)
+            : Random.Below(count);
+
+    private List<T> OnceOrTwice<T>(T entry) => line.Slips() ? [entry, entry] : [entry];
+}
