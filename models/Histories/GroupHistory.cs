@@ -15,6 +15,10 @@ public sealed class GroupHistory
     private readonly SortedDictionary<(int Generation, int Partition), string> _owners = [];
     private readonly SortedDictionary<int, (int Generation, string Member)> _newestOwners = [];
 
+    // By member id and generation, the number of deletions before the assignment. Never enumerated.
+    private readonly Dictionary<(string MemberId, int Generation), int> _decided = [];
+    private int _deletions;
+
     /// <param name="group">The group id.</param>
     /// <param name="topic">The topic to check. Other topics of the group are ignored.</param>
     /// <param name="partitions">The topic's partition count.</param>
@@ -122,7 +126,18 @@ public sealed class GroupHistory
     {
         _owners.Clear();
         _newestOwners.Clear();
+        _deletions++;
     }
+
+    /// <summary>The coordinator has written this member's assignment to its log.</summary>
+    public void OnDecided(string memberId, int generation) => _decided[(memberId, generation)] = _deletions;
+
+    /// <summary>
+    /// Whether the group was deleted after it decided this assignment. Do not report such an assignment,
+    /// because its generation cannot be compared with those of the new group.
+    /// </summary>
+    public bool IsOfDeletedGroup(string memberId, int generation) =>
+        _decided.GetValueOrDefault((memberId, generation), _deletions) < _deletions;
 
     /// <summary>The coordinator rejected the offset commit, or the commit was never sent.</summary>
     public void OnRefused(int partition, long offset) => _partitions[partition].Unsure.Remove(offset);

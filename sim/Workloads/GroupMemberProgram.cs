@@ -55,6 +55,13 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
         var member = _instance ?? _consumer.MemberId;
         foreach (var partition in partitions.Where(IsJudged))
         {
+            if (_group.IsOfDeletedGroup(_consumer.MemberId, _consumer.Generation))
+            {
+                _since.Remove(partition.Partition);
+                _unread.Remove(partition.Partition);
+                client.Shard.Trace.Mark("client.assigned-by-deleted-group");
+                continue;
+            }
             _since[partition.Partition] = (member, _consumer.Generation);
             var broken = _group.OnAssigned(member, _consumer.Generation, partition.Partition);
             _unread[partition.Partition] = _group.AssignmentCount(partition.Partition);

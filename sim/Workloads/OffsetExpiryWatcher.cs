@@ -21,6 +21,7 @@ internal sealed class OffsetExpiryWatcher(ExpectedState expected) : IOracle
         {
             return;
         }
+        NoteAssignments(written);
         foreach (var record in written.Records.Where(static one => one.Value is null))
         {
             var id = GroupRecord.GroupOf(record.Key) ?? "";
@@ -43,6 +44,24 @@ internal sealed class OffsetExpiryWatcher(ExpectedState expected) : IOracle
             else if (written.Groups.Find(id) is null)
             {
                 group.OnGroupDeleted();
+            }
+        }
+    }
+
+    /// <summary>A member may receive its assignment only after the group has been deleted.</summary>
+    private void NoteAssignments(in GroupRecordsWritten written)
+    {
+        foreach (var record in written.Records)
+        {
+            var group = expected.FindGroup(GroupRecord.GroupOf(record.Key) ?? "");
+            if (record.Value is GroupMetadataValue classic)
+            {
+                classic.Members.ForEach(member => group?.OnDecided(member.MemberId, classic.Generation));
+            }
+            else if (record.Value is ConsumerGroupCurrentMemberAssignmentValue has)
+            {
+                var key = (ConsumerGroupCurrentMemberAssignmentKey)record.Key;
+                group?.OnDecided(key.MemberId, has.MemberEpoch);
             }
         }
     }
