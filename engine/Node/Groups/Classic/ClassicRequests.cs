@@ -17,9 +17,15 @@ public sealed class ClassicRequests(GroupTable groups, GroupMigration protocols,
         {
             reply(new GroupJoinResult(ErrorCode.InvalidSessionTimeout, request.MemberId));
         }
-        else if (groups.Find(groupId) is null && request.MemberId.Length > 0)
+        else if (request.MemberId.Length > 0
+            && groups.Find(groupId)?.Members is null or ConsumerMembers { IsEmpty: true })
         {
             reply(new GroupJoinResult(ErrorCode.UnknownMemberId, request.MemberId));
+        }
+        else if (request.ProtocolType.Length == 0 || request.Protocols.Count == 0)
+        {
+            // Reject the join before it converts an empty group, which would restart the offsets' retention.
+            reply(new GroupJoinResult(ErrorCode.InconsistentGroupProtocol, request.MemberId));
         }
         else
         {
@@ -42,9 +48,16 @@ public sealed class ClassicRequests(GroupTable groups, GroupMigration protocols,
         groups.Settle(group);
     }
 
-    public ErrorCode Heartbeat(string groupId, string memberId, string? instanceId, int generation) =>
-        groups.Find(groupId)?.Members.Heartbeat(memberId, instanceId, generation)
-            ?? ErrorCode.UnknownMemberId;
+    public ErrorCode Heartbeat(string groupId, string memberId, string? instanceId, int generation)
+    {
+        var group = groups.Find(groupId);
+        var error = group?.Members.Heartbeat(memberId, instanceId, generation) ?? ErrorCode.UnknownMemberId;
+        if (error == ErrorCode.RebalanceInProgress && group!.Members is ConsumerMembers)
+        {
+            group.Arm();    // the member's rebalance timeout has begun
+        }
+        return error;
+    }
 
     /// <summary>Handles LeaveGroup. Returns one error code per member, in request order.</summary>
     public IReadOnlyList<ErrorCode> Leave(

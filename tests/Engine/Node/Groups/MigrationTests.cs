@@ -159,6 +159,39 @@ public sealed class MigrationTests
         Assert.True(again.Generation > had);
     }
 
+    /// <summary>A conversion would restart the retention time of the group's offsets.</summary>
+    [Theory]
+    [InlineData("evicted", "consumer", ErrorCode.UnknownMemberId)]
+    [InlineData("", "", ErrorCode.InconsistentGroupProtocol)]
+    public void A_rejected_join_does_not_convert_an_empty_group(string memberId, string type, ErrorCode error)
+    {
+        var bench = Bench(new GroupCoordinatorConfig());
+        var consumer = new BenchConsumer(bench, "b");
+        consumer.Beat();
+        consumer.Leave();
+        var (written, heard) = (bench.Records.Count, new Heard<GroupJoinResult>());
+
+        var join = GroupBench.Wish(memberId, null, "t") with { ProtocolType = type };
+        bench.Groups.Classic.Join(GroupBench.Id, join, heard.Hear);
+
+        Assert.Equal((error, "consumer", written), (heard.Answer!.Error, TypeOf(bench), bench.Records.Count));
+    }
+
+    [Fact]
+    public void A_classic_member_that_does_not_rejoin_is_evicted_at_its_rebalance_timeout()
+    {
+        var bench = Bench(new GroupCoordinatorConfig());
+        new BenchConsumer(bench, "b").Beat();
+        var classic = bench.Join(rebalanceTimeoutMs: 500).Answer!;
+        bench.Sync(classic);
+        bench.PassMs(2_000);    // the group computes a new target assignment
+
+        Assert.Equal(ErrorCode.RebalanceInProgress, bench.Heartbeat(classic));
+        bench.PassMs(500);
+
+        Assert.Equal(ErrorCode.UnknownMemberId, bench.Heartbeat(classic));
+    }
+
     private static void AssertRefused(ErrorCode expected, GroupBench bench, BenchClassic member)
     {
         var written = bench.Records.Count;
