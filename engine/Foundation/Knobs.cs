@@ -107,6 +107,16 @@ internal sealed class Knobs(IKnobChoice choice)
 
     // Groups and transactions
 
+    /// <summary>The bytes of its log that a loading coordinator reads at once.</summary>
+    public int CoordinatorReadBytes { get; } = choice.Of(MiB, 256, 8 * KiB);
+
+    public int OffsetsPerWrite { get; } = choice.Of(Limits.OffsetsPerWrite, 1, 2);
+
+    public int TransactionsPerRequest { get; } = choice.Of(Limits.TransactionsPerRequest, 1, 2);
+
+    /// <summary>The first epoch of a new transactional id. After 32766 it gets a new producer id.</summary>
+    public int FirstProducerEpoch { get; } = choice.Of(0, short.MaxValue - 12, short.MaxValue - 1);
+
     // Counters
 
     public int FirstCorrelationId { get; } = choice.Of(0, int.MaxValue - 50, int.MaxValue);

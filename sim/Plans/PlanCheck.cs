@@ -42,6 +42,7 @@ internal static class PlanCheck
         .. WorldCheck.Problems(plan), .. SettingsCheck.Problems(plan), .. TransactionCheck.Problems(plan),
         .. SecurityCheck.Problems(plan),
         .. plan.Format?.Problems(plan) ?? [],
+        .. CarelessPlan.Problems(plan),
         .. PlanKnobs.Problems(plan),
         .. plan.Clients.OfType<ChurnerPlan>().SelectMany(client => client.Problems(plan)),
         .. plan.Clients.OfType<ReconfigurerPlan>().SelectMany(static client => client.Problems()),

@@ -51,6 +51,7 @@ public sealed class PlanRun : IPlanRun
         _oracles = OracleSet.AddTo(World, plan.IsSynced, plan.FirstVoters, plan.UnsyncedLimit);
         _oracles.Access = plan.Security is null ? null : new AccessOracles(World, plan);
         _oracles.Audit = plan.Scenario is null ? LogAudit.AddTo(World, plan) : null;
+        CoordinatorModels.AddTo(World, plan);
         _cluster = new Cluster(World, plan, _oracles);
         World.Trace.Strict = plan.IsStrict ? new StrictOracles(_cluster) : null;
         _expected = new ExpectedState(World, plan, _oracles);
@@ -129,6 +130,8 @@ public sealed class PlanRun : IPlanRun
         Converge(workers, _expected.Done.Contains, "a client did not finish its pending work", deadline);
         var churners = IdsOf(static client => client is ChurnerPlan);
         Converge(churners, _expected.Done.Contains, "a churner did not finish", deadline);
+        var careless = IdsOf(static client => client is CarelessPlan);
+        Converge(careless, _expected.Done.Contains, "a coordinator did not serve a client", deadline);
         AwaitTransactions(deadline);
         var consumers = IdsOf(static one => one is ConsumerPlan or GroupMemberPlan or CommittedReaderPlan);
         Converge(consumers, IsCaughtUp, "a consumer did not catch up", deadline);

@@ -1,4 +1,5 @@
 using Testbed.Foundation;
+using Testbed.Node.Coordinators;
 using Testbed.Node.Metadata;
 using Testbed.Node.Requests;
 using Testbed.Sim.Oracles;
@@ -10,7 +11,7 @@ namespace Testbed.Sim;
 /// Forwards one incarnation's trace events and marks to the simulator. Tracing is on until the node crashes,
 /// because every event enters the trace hash.
 /// </summary>
-internal sealed class SimTrace(SimShard shard) : ITrace, ICallWatcher, IDecisionWatcher
+internal sealed class SimTrace(SimShard shard) : ITrace, ICallWatcher, IDecisionWatcher, IWatchedTrace
 {
     public bool IsListening => shard.IsAlive;
 
@@ -22,6 +23,12 @@ internal sealed class SimTrace(SimShard shard) : ITrace, ICallWatcher, IDecision
     public void OnResponse(Exchange exchange, IResponse response) => Strict?.OnResponse(exchange, response);
 
     public void OnDecided(ControllerStep step) => Strict?.OnDecided(shard.Id.Node, step);
+
+    /// <summary>Null once a disk is damaged, because a coordinator may then load any state.</summary>
+    public ICoordinatorWatcher? Coordinators =>
+        shard.World.Trace.NewCoordinatorWatcher is { } create && shard.IsAlive && !shard.World.Damage.IsAny
+            ? field ??= create(shard)
+            : null;
 
     public void Emit<T>(in T happened)
         where T : struct, ITraceEvent

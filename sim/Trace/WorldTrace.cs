@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Node.Coordinators;
 using Testbed.Node.Replication;
 using Testbed.Sim.Oracles;
 
@@ -40,6 +41,9 @@ public sealed class WorldTrace
     /// Receives the nodes' calls and decisions, which the hash omits; null unless the plan is strict.
     /// </summary>
     internal StrictOracles? Strict { get; set; }
+
+    /// <summary>Creates the watcher of one incarnation; null if the coordinators are not watched.</summary>
+    internal Func<SimShard, ICoordinatorWatcher>? NewCoordinatorWatcher { get; set; }
 
     public void AddOracle(IOracle oracle)
     {

@@ -16,6 +16,7 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
 
     // By user. Clients share them, because each instance hashes a SCRAM password 4,096 times.
     private readonly Dictionary<string, SaslCredentials> _credentials = [];
+    private readonly List<CarelessIdentity> _identities = [];
 
     public void Start(ClientPlan client, IShard shard)
     {
@@ -109,6 +110,7 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
         TransformerPlan plan => new TransformerProgram(Context(shard, plan.RequestTimeoutMs), plan).Run(),
         CommittedReaderPlan plan =>
             new CommittedReaderProgram(Context(shard), expected.Topic(plan.Topic), plan).Follow(),
+        CarelessPlan plan => new CarelessClient(Context(shard), plan, cluster.Plan, _identities).Run(),
         VersionChangerPlan plan => new VersionChangerProgram(Context(shard), plan).Run(),
         _ => throw new InvariantException($"client {client.Id} has an unknown kind of plan"),
     };

@@ -25,6 +25,7 @@ internal static class PlantedBugs
     private static IReadOnlyList<PlantedBug> OfCluster =>
     [
         .. PlantedQuorumBugs.All, .. PlantedReplicationBugs.All, .. PlantedGroupBugs.All,
+        .. PlantedCoordinatorBugs.All,
         .. PlantedTransactionBugs.All, .. PlantedSecurityBugs.All, .. PlantedShardBugs.All,
     ];
 

@@ -61,7 +61,8 @@ internal sealed class BrokerBatcher<TItem, TResponse, TResult>(
         while (link.Queued.Count > 0)
         {
             var batch = new List<(TItem Item, EngineOp<TResult?> Result)>();
-            while (batch.Count < Limits.TransactionsPerRequest && link.Queued.TryDequeue(out var queued))
+            while (batch.Count < node.Shard.Knobs.TransactionsPerRequest
+                && link.Queued.TryDequeue(out var queued))
             {
                 batch.Add(queued);
             }

@@ -10,7 +10,6 @@ namespace Testbed.Node.Coordinators;
 /// <summary>Replays a coordinator's log from its start into the coordinator's state.</summary>
 internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoordinatorState state)
 {
-    private const int PieceBytes = 1024 * 1024;
     private const int UnpackedMaxBytes = 256 * 1024 * 1024;
 
     private readonly ByteBuffer _unpacked = new(shard.Buffers);
@@ -47,7 +46,7 @@ internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoor
                 break;
             }
             var from = Offset.Max(next, log.StartOffset);
-            var slice = await log.Read(from, end, PieceBytes, atLeastOne: true);
+            var slice = await log.Read(from, end, shard.Knobs.CoordinatorReadBytes, atLeastOne: true);
             if (slice.Status == IoStatus.Ok && slice.SizeBytes == 0)
             {
                 break;    // compaction has removed the remaining records

@@ -27,7 +27,7 @@ public sealed class GroupCoordinator : IMetadataWatcher, IWork
     {
         _node = node;
         _topics = new TopicSizes(new ClusterTopics(node));
-        Config = TermsOf(node.Settings.Values);
+        Config = TermsOf(node.Settings.Values) with { OffsetsPerWrite = node.Shard.Knobs.OffsetsPerWrite };
         _partitions = new LedPartitions<GroupPartition>(
             node, Topic, partition => new GroupPartition(node, partition, Config));
         CommitTimeoutMs = node.Settings.Values.Int("offsets.commit.timeout.ms");
@@ -71,6 +71,7 @@ public sealed class GroupCoordinator : IMetadataWatcher, IWork
             {
                 partition.Groups.OnTopicsChanged(changed);
             }
+            partition.Watcher?.OnStep(partition, GroupCause.Topics);
         }
     }
 
@@ -130,6 +131,7 @@ public sealed class GroupCoordinator : IMetadataWatcher, IWork
         foreach (var partition in Changeable)
         {
             partition.Groups.Expire();
+            partition.Watcher?.OnStep(partition, GroupCause.Expiry);
         }
         Arm();
     }

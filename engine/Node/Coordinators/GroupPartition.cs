@@ -65,6 +65,8 @@ internal sealed class GroupPartition
 
     public IGroupTopics Topics { get; }
 
+    public ICoordinatorWatcher? Watcher => ICoordinatorWatcher.Of(_shard);
+
     /// <summary>
     /// Returns false while too few replicas are in sync. A record could not be committed then, and would
     /// delay every later response for this partition. When writes resume, the groups restart their timeouts,
@@ -76,12 +78,14 @@ internal sealed class GroupPartition
         if (!_partition.HasEnoughInSync)
         {
             _needsCatchUp = true;
+            Watcher?.OnStep(this, GroupCause.Blocked);
             return false;
         }
         if (_needsCatchUp)
         {
             _needsCatchUp = false;
             Groups.OnLoaded();
+            Watcher?.OnStep(this, GroupCause.Resumed);
         }
         return true;
     }
@@ -106,6 +110,7 @@ internal sealed class GroupPartition
         _writer.AdvanceTo(end);
         IsLoaded = true;
         _shard.Trace.Emit(new GroupsLoaded(_partition.Name, Groups));
+        Watcher?.OnLoaded(_node, this);
         foreach (var group in Groups.All.Where(static one => one.Members is ReservedMembers))
         {
             _shard.Trace.Emit(new GroupReserved(group.Id, group.Members.GroupType));
@@ -159,6 +164,12 @@ internal sealed class GroupPartition
         if (!IsClosed)
         {
             _shard.Trace.Emit(new GroupRecordsWritten(_partition.Name, records, Groups));
+            Watcher?.OnWrite(this, records, ProducerStamp.None);
+        }
+        if (Watcher is not null)
+        {
+            var group = GroupRecord.GroupOf(records[0].Key);
+            whenCommitted += _ => Watcher?.OnStep(this, GroupCause.WriteEnded, group);
         }
         _writer.Write(new CoordinatorWrite(formatted, whenCommitted));
     }
@@ -173,7 +184,7 @@ internal sealed class GroupPartition
         IReadOnlyList<(TopicPartition Partition, CommittedOffset Offset)> offsets)
     {
         _writer.Flush();
-        foreach (var some in offsets.Chunk(Limits.OffsetsPerWrite))
+        foreach (var some in offsets.Chunk(_terms.OffsetsPerWrite))
         {
             var records =
                 some.Select(one => OffsetRecords.Write(groupId, one.Partition, one.Offset)).ToList();
@@ -182,6 +193,7 @@ internal sealed class GroupPartition
                 Groups.Pending.Add(producer.Id, groupId, partition, offset);
             }
             _shard.Trace.Emit(new PendingOffsetsWritten(_partition.Name, producer.Id, records, Groups));
+            Watcher?.OnWrite(this, records, producer);
             _writer.AppendTransactional(producer, records.Select(Format));
         }
     }
@@ -196,7 +208,9 @@ internal sealed class GroupPartition
         _writer.AdvanceTo(end);
         ReplayMarker(producer, isCommit);
         _shard.Trace.Emit(new PendingOffsetsDecided(_partition.Name, producer, isCommit, Groups));
+        Watcher?.OnStep(this, GroupCause.Marker);
         Groups.Offsets.ForgetObsolete(written);
+        Watcher?.OnStep(this, GroupCause.Topics);
     }
 
     public void Replay(ICoordinatorKey key, ICoordinatorValue? value) => Groups.Replay.Add(key, value);
@@ -227,6 +241,7 @@ internal sealed class GroupPartition
         if (MayChange())
         {
             Groups.OnTime(row);
+            Watcher?.OnStep(this, GroupCause.Timer, row);
         }
         else
         {

@@ -40,6 +40,8 @@ internal sealed class TransactionPartition : ICoordinatorPartition, ICoordinator
         _concurrentWaitMs = node.Settings.Values.Int("add.partitions.to.txn.retry.backoff.ms");
     }
 
+    public Partition Partition => _partition;
+
     public TransactionTable Table { get; private set; } = new();
 
     public bool IsLoaded { get; private set; }
@@ -51,6 +53,7 @@ internal sealed class TransactionPartition : ICoordinatorPartition, ICoordinator
     /// <summary>Loads the log, and completes the transactions that the last coordinator prepared.</summary>
     public async EngineTask Load()
     {
+        var began = _shard.Now;
         var reader = new CoordinatorReader(_shard, CoordinatorLog.Transaction, this);
         var (end, problem) = await reader.Load(_partition);
         if (IsClosed)
@@ -66,6 +69,7 @@ internal sealed class TransactionPartition : ICoordinatorPartition, ICoordinator
         _writer.AdvanceTo(end);
         IsLoaded = true;
         _shard.Trace.Emit(new TransactionsLoaded(_partition.Name, Table));
+        ICoordinatorWatcher.Of(_shard)?.OnLoaded(_node, this, began);
         foreach (var (id, entry) in Table.All.Where(static one => one.Value.IsPrepared).ToList())
         {
             _shard.Trace.Mark("transaction-resumed");
@@ -97,7 +101,10 @@ internal sealed class TransactionPartition : ICoordinatorPartition, ICoordinator
         var spare = ProducerId.None;
         while (IsLoaded && _partition.HasEnoughInSync)
         {
-            var decision = rule(Table.Find(id), new TransactionInputs(_shard.WallMs, spare));
+            var decision = rule(Table.Find(id), new TransactionInputs(_shard.WallMs, spare)
+            {
+                FirstEpoch = (short)_shard.Knobs.FirstProducerEpoch,
+            });
             if (decision.NeedsProducerId)
             {
                 spare = await _ids.Next();
@@ -159,6 +166,7 @@ internal sealed class TransactionPartition : ICoordinatorPartition, ICoordinator
                 Write(id, null);
             }
         }
+        ICoordinatorWatcher.Of(_shard)?.OnCleanup(this, isOfTimeouts: token == AbortToken);
     }
 
     private TransactionDecision TimeOut(string id, TransactionEntry entry, TransactionInputs inputs)
@@ -197,6 +205,7 @@ internal sealed class TransactionPartition : ICoordinatorPartition, ICoordinator
 
     private void Write(string id, TransactionEntry? entry)
     {
+        ICoordinatorWatcher.Of(_shard)?.OnWrite(this, id, entry);
         Table.Apply(id, entry, _shard.Now, _shard.WallMs);
         _shard.Trace.EmitIfListening(new TransactionWritten(_partition.Name, id, entry));
         var record = _writer.Format(

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using Testbed.Foundation;
 
 namespace Testbed.Node.Groups;
 
@@ -44,6 +45,8 @@ public sealed record GroupCoordinatorConfig
 
     /// <summary>offsets.retention.minutes, in milliseconds.</summary>
     public long OffsetsRetentionMs { get; init; } = 10_080L * 60_000;
+
+    internal int OffsetsPerWrite { get; init; } = Limits.OffsetsPerWrite;
 }
 
 /// <summary>The effective consumer.* settings of one consumer group.</summary>

@@ -39,6 +39,8 @@ public sealed class GroupTable
 
     public PendingOffsets Pending { get; } = new();
 
+    internal int OffsetsPerWrite => _terms.OffsetsPerWrite;
+
     public Group? Find(string id) => _groups.GetValueOrDefault(id);
 
     /// <summary>Also finds a group that has nothing but offsets of an open transaction.</summary>

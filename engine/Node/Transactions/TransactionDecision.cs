@@ -41,4 +41,8 @@ public readonly record struct TransactionDecision(ErrorCode Error)
 /// <summary>The values that the coordinator supplies to a rule.</summary>
 /// <param name="WallMs">The wall-clock time.</param>
 /// <param name="SpareId">An unused producer id. It is None until the rule has asked for one.</param>
-public readonly record struct TransactionInputs(long WallMs, ProducerId SpareId);
+public readonly record struct TransactionInputs(long WallMs, ProducerId SpareId)
+{
+    /// <summary>The epoch for a new transactional id. Only the simulator raises it above 0.</summary>
+    internal short FirstEpoch { get; init; }
+}

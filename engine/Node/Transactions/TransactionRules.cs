@@ -192,7 +192,9 @@ public static class TransactionRules
         }
         return TransactionDecision.To(new TransactionEntry
         {
-            Producer = isNewId ? new ProducerStamp(inputs.SpareId, 0) : entry!.Producer.Bumped(),
+            Producer = entry is null ? new ProducerStamp(inputs.SpareId, inputs.FirstEpoch)
+                : isNewId ? new ProducerStamp(inputs.SpareId, 0)
+                : entry.Producer.Bumped(),
             Previous = sender,
             TimeoutMs = timeoutMs,
             UpdatedMs = inputs.WallMs,

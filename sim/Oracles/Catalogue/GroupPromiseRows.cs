@@ -42,5 +42,9 @@ internal static class GroupPromiseRows
             "G11",
             "A member that meets the group's timeouts stays in the group.",
             "clients' histories"),
+        PromiseRow.Oracle(
+            "G12", "Each group request has the effect and the response that the protocol defines.",
+                "GroupModel"),
+        PromiseRow.Oracle("G13", "Members and offsets expire neither early nor late.", "GroupModel"),
     ];
 }

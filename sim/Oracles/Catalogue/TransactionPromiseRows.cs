@@ -49,5 +49,9 @@ internal static class TransactionPromiseRows
             "T11",
             "Transactions are isolated as Kafka's are: nothing uncommitted is read.",
             "CommittedReaderProgram"),
+        PromiseRow.Oracle(
+            "T12", "Each record and response of a coordinator follows from a request or a timeout.",
+            "TransactionalIdModel, CarelessWrites"),
+        PromiseRow.Oracle("T13", "Transactions and their ids expire in time.", "TransactionalIdModel"),
     ];
 }

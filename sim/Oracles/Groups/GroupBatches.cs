@@ -17,6 +17,9 @@ internal sealed class GroupBatches(ReplicaLogs replicas)
     private readonly Dictionary<(TopicPartition Partition, int Epoch, long Base), List<GroupLogEntry>>
         _batches = [];
 
+    // By base offset, the highest epoch that has written a batch. Only that batch can be committed.
+    private readonly Dictionary<(TopicPartition Partition, Offset Base), int> _newest = [];
+
     public void OnWritten(NodeId node, TopicPartition partition, IEnumerable<GroupLogEntry> records)
     {
         if (!_waiting.TryGetValue((node.Value, partition), out var waiting))
@@ -43,26 +46,32 @@ internal sealed class GroupBatches(ReplicaLogs replicas)
             {
                 records.Add(waiting.Dequeue());
             }
-            _batches[(batch.Partition, batch.Epoch.Value, batch.BaseOffset.Value)] = records;
+            Add(batch.Partition, batch.Epoch, batch.BaseOffset, records);
         }
     }
 
     public void OnMarker(in TransactionalBatchAppended appended)
     {
         var (batch, isCommit) = (appended.Batch, appended.Marker?.Type == ControlRecordType.Commit);
-        _batches[(appended.Partition, batch.Epoch.Value, batch.BaseOffset.Value)] =
-            [new GroupLogEntry(null, batch.Producer.ProducerId, isCommit)];
+        var marker = new GroupLogEntry(null, batch.Producer.ProducerId, isCommit);
+        Add(appended.Partition, batch.Epoch, batch.BaseOffset, [marker]);
     }
 
     /// <summary>
-    /// Returns all records and markers of a replica, in order. Returns null if some were compacted before the
-    /// replica got them.
+    /// Returns all records and markers of a replica, in order, including those that were compacted before the
+    /// replica got them. Returns null if some are unknown.
     /// </summary>
     public IReadOnlyList<GroupLogEntry>? Of(NodeId node, TopicPartition partition)
     {
         var (all, next) = (new List<GroupLogEntry>(), Offset.Zero);
         foreach (var batch in replicas.Of(node, partition).From(Offset.Zero))
         {
+            while (next < batch.BaseOffset && _newest.TryGetValue((partition, next), out var epoch))
+            {
+                var compacted = _batches[(partition, epoch, next.Value)];
+                all.AddRange(compacted);
+                next += compacted.Count;
+            }
             var key = (partition, batch.Epoch.Value, batch.BaseOffset.Value);
             if (batch.BaseOffset != next || !_batches.TryGetValue(key, out var records))
             {
@@ -72,6 +81,12 @@ internal sealed class GroupBatches(ReplicaLogs replicas)
             next = batch.EndOffset;
         }
         return all;
+    }
+
+    private void Add(TopicPartition partition, LeaderEpoch epoch, Offset first, List<GroupLogEntry> entries)
+    {
+        _batches[(partition, epoch.Value, first.Value)] = entries;
+        _newest[(partition, first)] = int.Max(epoch.Value, _newest.GetValueOrDefault((partition, first)));
     }
 }
 

@@ -158,7 +158,10 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
         }
         var live = LiveGroup.Of(groups.Find(name), _copies);
         var change = new GroupChange(before, ledger.Of(name), live, world.Node(node).WallMs, topic =>
-            world.Node(node).View?.Knows(topic) ?? newest().Topic(topic) is not null);
+            world.Node(node).View?.Knows(topic) ?? newest().Topic(topic) is not null)
+        {
+            IsModelled = world.Trace.NewCoordinatorWatcher is not null,
+        };
         foreach (var promise in _promises)
         {
             Report(world, node, promise.Id, name, promise.Judge(change));
@@ -209,4 +212,11 @@ internal interface IGroupPromise
 /// <param name="NowMs">The coordinator's wall clock time.</param>
 /// <param name="IsThere">Tells whether a topic id exists in the coordinator's metadata.</param>
 internal readonly record struct GroupChange(
-    LoggedGroup? Before, LoggedGroup After, LiveGroup Live, long NowMs, Func<Uuid, bool> IsThere);
+    LoggedGroup? Before, LoggedGroup After, LiveGroup Live, long NowMs, Func<Uuid, bool> IsThere)
+{
+    /// <summary>
+    /// True if clients may delete offsets or repeat an assignment. <see cref="GroupModel"/> then checks these
+    /// changes, because only it sees the requests.
+    /// </summary>
+    public bool IsModelled { get; init; }
+}

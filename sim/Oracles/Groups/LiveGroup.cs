@@ -41,7 +41,7 @@ internal sealed record LiveGroup(
             or { State: ClassicState.Empty, Generation: > 0 };
         return new LiveGroup(
             [.. offsets],
-            isSettled ? copies.Of(ClassicRecords.Write(members!)) : null,
+            isSettled ? copies.Of(ClassicRecords.Describe(members!)) : null,
             (group.Members as ConsumerMembers)?.Group)
         {
             IsRebalancing = members is { State: not ClassicState.Empty, Members.Count: > 0 } && !isSettled,

@@ -20,7 +20,7 @@ internal sealed class NeededOffsetsStay : IGroupPromise
 
     public string? Judge(in GroupChange change)
     {
-        if (change.Before is not { } before)
+        if (change.IsModelled || change.Before is not { } before)
         {
             return null;
         }

@@ -24,7 +24,8 @@ internal sealed class OneOwnerInGeneration : IGroupPromise
         {
             return null;
         }
-        if (change.Before?.Classic is { } before
+        if (!change.IsModelled
+            && change.Before?.Classic is { } before
             && before.Generation == group.Generation
             && !AssignmentsOf(before).SequenceEqual(AssignmentsOf(group)))
         {
@@ -50,7 +51,7 @@ internal sealed class OneOwnerInGeneration : IGroupPromise
         .Order(StringComparer.Ordinal);
 
     /// <summary>Returns an empty list if the assignment is not in the consumer protocol's format.</summary>
-    private static List<TopicPartition> PartitionsOf(ReadOnlyMemory<byte> assignment)
+    public static List<TopicPartition> PartitionsOf(ReadOnlyMemory<byte> assignment)
     {
         try
         {

@@ -57,9 +57,9 @@ internal sealed class LoadedStateIsLogged(TransactionSteps steps, ReplicaLogs re
         }
     }
 
-    private static string Text(TransactionEntry? entry) => entry is null
+    public static string Text(TransactionEntry? entry) => entry is null
         ? "no state"
         : $"{entry.Status} of producer {entry.Producer} (before {entry.Previous}, next {entry.Issued}, "
             + $"version 2: {entry.IsVersion2}, since {entry.StartedMs} for {entry.TimeoutMs} ms) "
-            + $"with [{string.Join(' ', entry.Partitions)}]";
+            + $"with [{string.Join(' ', entry.Partitions)}] at {entry.UpdatedMs}";
 }

@@ -70,6 +70,8 @@ internal sealed class TransactionSteps(ReplicaLogs replicas) : IOracle
             case BatchAppended { Partition.Topic: StateTopic } batch:
                 States.OnAppended(node, batch);
                 break;
+            case TransactionalBatchAppended it when SamplePatterns.Names.Contains(it.Partition.Topic):
+                break;    // careless clients delete these topics under open transactions
             case TransactionalBatchAppended appended:
                 var partition = _partitions.GetValueOrDefault(appended.Partition)
                     ?? (_partitions[appended.Partition] = new CommittedTransactions());

@@ -33,6 +33,12 @@ internal static class PlanFeatures
         new("all-permissions", OneIn: 2, ClusterFeatures.AllPermissions) { NeedsSecurity = true },
 
         // Groups and transactions
+        new("careless-groups", OneIn: 4, CarelessDraw.AddGroup) { Marks = CarelessDraw.GroupMarks },
+        new("careless-transactions", OneIn: 6, CarelessDraw.AddTransactions)
+        {
+            NeedsTransactions = true,
+            Marks = CarelessDraw.TransactionMarks,
+        },
 
         // Producers and consumers
 

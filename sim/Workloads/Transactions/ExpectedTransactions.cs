@@ -23,7 +23,8 @@ internal sealed class ExpectedTransactions(World world, TransactionSteps steps)
 
     /// <summary>The transactions that need not be atomic; see <see cref="TransactionSteps.Torn"/>.</summary>
     public IEnumerable<ClientTransaction> Torn => steps.Torn.Select(torn =>
-        _all.FindLast(one => one.Producer == torn.Producer && one.EventNumber < torn.EventNumber)!);
+        _all.FindLast(one => one.Producer == torn.Producer && one.EventNumber < torn.EventNumber))
+        .OfType<ClientTransaction>();    // careless producers record no transactions
 
     /// <summary>Returns the outcome of the record's transaction in the log; null if it is in none.</summary>
     public TxnFate? FateAt(TopicPartition partition, Offset offset) =>

@@ -13,7 +13,15 @@ public static class ClassicRecords
 
     public static GroupRecord Write(ClassicGroup group)
     {
-        group.Recorded = new GroupMetadataValue
+        var record = Describe(group);
+        group.Recorded = (GroupMetadataValue?)record.Value;
+        return record;
+    }
+
+    /// <summary>Like <see cref="Write(ClassicGroup)"/>, for a record that will not be appended.</summary>
+    internal static GroupRecord Describe(ClassicGroup group)
+    {
+        var value = new GroupMetadataValue
         {
             ProtocolType = group.ProtocolType ?? "",
             Generation = group.Generation,
@@ -22,7 +30,7 @@ public static class ClassicRecords
             CurrentStateTimestamp = group.StateSinceMs,
             Members = [.. group.Members.Select(member => Write(member, group.Protocol))],
         };
-        return RecordOf(group);
+        return RecordOf(group, value);
     }
 
     /// <summary>
@@ -56,11 +64,11 @@ public static class ClassicRecords
                     Assignment = member.Assignment,
                 }),
         };
-        return RecordOf(group);
+        return RecordOf(group, group.Recorded);
     }
 
-    private static GroupRecord RecordOf(ClassicGroup group) =>
-        new(new GroupMetadataKey { Group = group.Id }, group.Recorded, Version);
+    private static GroupRecord RecordOf(ClassicGroup group, GroupMetadataValue value) =>
+        new(new GroupMetadataKey { Group = group.Id }, value, Version);
 
     public static GroupRecord Delete(string group) => new(new GroupMetadataKey { Group = group }, null);
 

@@ -30,7 +30,7 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
         {
             newest[partition] = offset;
         }
-        foreach (var some in newest.Chunk(Limits.OffsetsPerWrite))
+        foreach (var some in newest.Chunk(groups.OffsetsPerWrite))
         {
             foreach (var (partition, offset) in some)
             {
@@ -127,7 +127,7 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
 
     internal void Remove(Group group, IReadOnlyList<TopicPartition> partitions)
     {
-        foreach (var some in partitions.Distinct().Chunk(Limits.OffsetsPerWrite))
+        foreach (var some in partitions.Distinct().Chunk(groups.OffsetsPerWrite))
         {
             foreach (var partition in some)
             {

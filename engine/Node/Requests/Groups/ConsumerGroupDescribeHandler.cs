@@ -14,14 +14,14 @@ namespace Testbed.Node.Requests.Groups;
 /// assignment. It responds once the described state is committed in __consumer_offsets.
 /// </summary>
 internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordinator coordinator)
-    : RequestHandler<ConsumerGroupDescribeRequest>
+    : GroupHandler<ConsumerGroupDescribeRequest>
 {
     private const sbyte ClassicMember = 0;
     private const sbyte ConsumerMember = 1;
 
-    protected override void Handle(Exchange exchange, ConsumerGroupDescribeRequest request)
+    protected override void Handle(
+        Exchange exchange, ConsumerGroupDescribeRequest request, DeferredResponse later)
     {
-        var later = new DeferredResponse(exchange);
         var response = new ConsumerGroupDescribeResponse();
         var missing = 1;    // 1 for this loop, plus 1 for each group that waits for a commit
         foreach (var id in request.GroupIds)

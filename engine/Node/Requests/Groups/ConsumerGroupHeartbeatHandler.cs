@@ -13,13 +13,14 @@ namespace Testbed.Node.Requests.Groups;
 /// confirm revocations and leave.
 /// </summary>
 internal sealed class ConsumerGroupHeartbeatHandler(NodeContext node, GroupCoordinator coordinator)
-    : RequestHandler<ConsumerGroupHeartbeatRequest>
+    : GroupHandler<ConsumerGroupHeartbeatRequest>
 {
     private const short FirstVersionWithOwnIds = 1;
 
-    protected override void Handle(Exchange exchange, ConsumerGroupHeartbeatRequest request)
+    protected override void Handle(
+        Exchange exchange, ConsumerGroupHeartbeatRequest request, DeferredResponse later)
     {
-        var (later, access) = (new DeferredResponse(exchange), exchange.Access);
+        var access = exchange.Access;
         if (exchange.Version < FirstVersionWithOwnIds
             && request is { MemberId: "", MemberEpoch: HeartbeatCommand.Joins })
         {

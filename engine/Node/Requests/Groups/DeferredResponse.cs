@@ -1,3 +1,4 @@
+using Testbed.Node.Coordinators;
 using Testbed.Wire;
 
 namespace Testbed.Node.Requests.Groups;
@@ -21,6 +22,7 @@ internal sealed class DeferredResponse : IAbandonable
 
     public void Respond(IResponse response)
     {
+        ICoordinatorWatcher.Of(_exchange.Shard)?.OnResponse(_exchange, response);
         if (!_isGiven)
         {
             _isGiven = true;

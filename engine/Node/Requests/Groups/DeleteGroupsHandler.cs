@@ -7,11 +7,10 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Groups;
 
 /// <summary>Handles DeleteGroups, versions 0 to 3, which deletes empty groups and their offsets.</summary>
-internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator) : RequestHandler<DeleteGroupsRequest>
+internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator) : GroupHandler<DeleteGroupsRequest>
 {
-    protected override void Handle(Exchange exchange, DeleteGroupsRequest request)
+    protected override void Handle(Exchange exchange, DeleteGroupsRequest request, DeferredResponse later)
     {
-        var later = new DeferredResponse(exchange);
         var response = new DeleteGroupsResponse();
         var missing = 1;    // 1 for this loop, plus 1 for each pending deletion
         foreach (var id in request.GroupsNames.Distinct())

@@ -13,12 +13,12 @@ namespace Testbed.Node.Requests.Groups;
 /// group id is allowed, because old clients commit offsets to it.
 /// </summary>
 internal sealed class DescribeGroupsHandler(GroupCoordinator coordinator)
-    : RequestHandler<DescribeGroupsRequest>
+    : GroupHandler<DescribeGroupsRequest>
 {
     private const short FirstVersionWithNotFound = 6;
     private const string Dead = "Dead";    // Kafka's state for a group that does not exist
 
-    protected override void Handle(Exchange exchange, DescribeGroupsRequest request)
+    protected override void Handle(Exchange exchange, DescribeGroupsRequest request, DeferredResponse later)
     {
         var response = new DescribeGroupsResponse();
         foreach (var id in request.Groups)
@@ -37,7 +37,7 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator coordinator)
                 isTold ? exchange.Access.OperationsOn(AclResource.Group, id) : RequestAccess.NotAsked;
             response.Groups.Add(reply);
         }
-        exchange.Respond(response);
+        later.Respond(response);
     }
 
     private static DescribeGroupsResponseDescribedGroup Missing(string id, ErrorCode error, short version)

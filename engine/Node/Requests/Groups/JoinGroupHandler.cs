@@ -8,15 +8,14 @@ namespace Testbed.Node.Requests.Groups;
 /// <summary>
 /// Handles JoinGroup, versions 0 to 9. It responds once the group's next generation has formed.
 /// </summary>
-internal sealed class JoinGroupHandler(GroupCoordinator coordinator) : RequestHandler<JoinGroupRequest>
+internal sealed class JoinGroupHandler(GroupCoordinator coordinator) : GroupHandler<JoinGroupRequest>
 {
     private const short FirstVersionWithKnownIds = 4;
     private const short FirstVersionWithoutProtocol = 7;
     private const short FirstVersionThatSkips = 9;
 
-    protected override void Handle(Exchange exchange, JoinGroupRequest request)
+    protected override void Handle(Exchange exchange, JoinGroupRequest request, DeferredResponse later)
     {
-        var later = new DeferredResponse(exchange);
         if (coordinator.FindNamedToChange(request.GroupId, out var error) is not { } found)
         {
             Respond(later, new GroupJoinResult(error, request.MemberId));

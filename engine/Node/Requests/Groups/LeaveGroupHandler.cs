@@ -7,27 +7,27 @@ namespace Testbed.Node.Requests.Groups;
 /// <summary>
 /// Handles LeaveGroup, versions 0 to 5. From version 3 on, a request can remove several members (KIP-345).
 /// </summary>
-internal sealed class LeaveGroupHandler(GroupCoordinator coordinator) : RequestHandler<LeaveGroupRequest>
+internal sealed class LeaveGroupHandler(GroupCoordinator coordinator) : GroupHandler<LeaveGroupRequest>
 {
     private const short FirstVersionWithMany = 3;
 
-    protected override void Handle(Exchange exchange, LeaveGroupRequest request)
+    protected override void Handle(Exchange exchange, LeaveGroupRequest request, DeferredResponse later)
     {
         if (coordinator.FindNamedToChange(request.GroupId, out var error) is not { } found)
         {
-            exchange.Respond(new LeaveGroupResponse { ErrorCode = error });
+            later.Respond(new LeaveGroupResponse { ErrorCode = error });
             return;
         }
         if (exchange.Version < FirstVersionWithMany)
         {
             var errors = found.Groups.Classic.Leave(request.GroupId, [(request.MemberId, null)]);
-            exchange.Respond(new LeaveGroupResponse { ErrorCode = errors[0] });
+            later.Respond(new LeaveGroupResponse { ErrorCode = errors[0] });
             return;
         }
         var members = request.Members;
         var results = found.Groups.Classic.Leave(
             request.GroupId, [.. members.Select(static member => (member.MemberId, member.GroupInstanceId))]);
-        exchange.Respond(new LeaveGroupResponse
+        later.Respond(new LeaveGroupResponse
         {
             Members =
             [

@@ -10,9 +10,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Groups;
 
 /// <summary>Handles ListGroups, versions 0 to 5, which lists the groups that this node coordinates.</summary>
-internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestHandler<ListGroupsRequest>
+internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : GroupHandler<ListGroupsRequest>
 {
-    protected override void Handle(Exchange exchange, ListGroupsRequest request)
+    protected override void Handle(Exchange exchange, ListGroupsRequest request, DeferredResponse later)
     {
         var response = new ListGroupsResponse
         {
@@ -30,7 +30,7 @@ internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestH
                 response.Groups.Add(Describe(group));
             }
         }
-        exchange.Respond(response);
+        later.Respond(response);
     }
 
     private static ListGroupsResponseListedGroup Describe(Group group) => new()

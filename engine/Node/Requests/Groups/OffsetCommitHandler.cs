@@ -13,7 +13,7 @@ namespace Testbed.Node.Requests.Groups;
 /// or with an error after offsets.commit.timeout.ms.
 /// </summary>
 internal sealed class OffsetCommitHandler
-    : RequestHandler<OffsetCommitRequest>, IDeadlineSink<Action<ErrorCode>>
+    : GroupHandler<OffsetCommitRequest>, IDeadlineSink<Action<ErrorCode>>
 {
     private const short FirstVersionWithEpochs = 9;
     private const short FirstVersionWithTopicIds = 10;
@@ -30,9 +30,8 @@ internal sealed class OffsetCommitHandler
 
     public void OnDeadline(Action<ErrorCode> row) => row(ErrorCode.CoordinatorNotAvailable);
 
-    protected override void Handle(Exchange exchange, OffsetCommitRequest request)
+    protected override void Handle(Exchange exchange, OffsetCommitRequest request, DeferredResponse later)
     {
-        var later = new DeferredResponse(exchange);
         var response = new OffsetCommitResponse();
         var offsets = new List<(TopicPartition At, CommittedOffset Offset)>();
         var good = new List<OffsetCommitResponsePartition>();

@@ -11,15 +11,15 @@ namespace Testbed.Node.Requests.Groups;
 /// Handles OffsetDelete, version 0 (KIP-496), which deletes offsets of topics that no member subscribes to.
 /// </summary>
 internal sealed class OffsetDeleteHandler(NodeContext node, GroupCoordinator coordinator)
-    : RequestHandler<OffsetDeleteRequest>
+    : GroupHandler<OffsetDeleteRequest>
 {
-    protected override void Handle(Exchange exchange, OffsetDeleteRequest request)
+    protected override void Handle(Exchange exchange, OffsetDeleteRequest request, DeferredResponse later)
     {
         var found = coordinator.FindNamedToChange(request.GroupId, out var error);
         var group = found?.Groups.FindToDelete(request.GroupId);
         if (found is null || group is null)
         {
-            exchange.Respond(new OffsetDeleteResponse
+            later.Respond(new OffsetDeleteResponse
             {
                 ErrorCode = found is null ? error : ErrorCode.GroupIdNotFound,
             });
@@ -28,7 +28,7 @@ internal sealed class OffsetDeleteHandler(NodeContext node, GroupCoordinator coo
         var subscribed = group.Members.Subscribed();
         if (subscribed is null && group.Members.ProtocolType != Subscription.ProtocolType)
         {
-            exchange.Respond(new OffsetDeleteResponse { ErrorCode = ErrorCode.NonEmptyGroup });
+            later.Respond(new OffsetDeleteResponse { ErrorCode = ErrorCode.NonEmptyGroup });
             return;
         }
         var response = new OffsetDeleteResponse();
@@ -54,7 +54,6 @@ internal sealed class OffsetDeleteHandler(NodeContext node, GroupCoordinator coo
                 }
             }
         }
-        var later = new DeferredResponse(exchange);
         found.Groups.Offsets.Delete(group, deleted, outcome =>
         {
             response.ErrorCode = outcome;

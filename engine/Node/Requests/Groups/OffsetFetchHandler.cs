@@ -17,15 +17,14 @@ namespace Testbed.Node.Requests.Groups;
 /// UNSTABLE_OFFSET_COMMIT while an open transaction may still change its offset (KIP-447).
 /// </summary>
 internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coordinator)
-    : RequestHandler<OffsetFetchRequest>
+    : GroupHandler<OffsetFetchRequest>
 {
     private const short FirstVersionWithGroups = 8;
     private const short FirstVersionWithGroupError = 2;
     private const short FirstVersionWithTopicIds = 10;
 
-    protected override void Handle(Exchange exchange, OffsetFetchRequest request)
+    protected override void Handle(Exchange exchange, OffsetFetchRequest request, DeferredResponse later)
     {
-        var later = new DeferredResponse(exchange);
         var queries = exchange.Version < FirstVersionWithGroups ? [AsGroup(request)] : request.Groups;
         var responses = new OffsetFetchResponseGroup[queries.Count];
         var missing = queries.Count;

@@ -10,13 +10,12 @@ namespace Testbed.Node.Requests.Groups;
 /// <summary>
 /// Handles SyncGroup, versions 0 to 5. It responds once the group leader's assignment is committed.
 /// </summary>
-internal sealed class SyncGroupHandler(GroupCoordinator coordinator) : RequestHandler<SyncGroupRequest>
+internal sealed class SyncGroupHandler(GroupCoordinator coordinator) : GroupHandler<SyncGroupRequest>
 {
     private const short FirstVersionWithProtocol = 5;    // requires protocol type and name (KIP-559)
 
-    protected override void Handle(Exchange exchange, SyncGroupRequest request)
+    protected override void Handle(Exchange exchange, SyncGroupRequest request, DeferredResponse later)
     {
-        var later = new DeferredResponse(exchange);
         if (exchange.Version >= FirstVersionWithProtocol
             && (request.ProtocolType is null || request.ProtocolName is null))
         {

@@ -46,7 +46,7 @@ internal sealed class AddPartitionsHandler(NodeContext node, TransactionCoordina
     protected override async EngineTask<IResponse> Respond(
         AddPartitionsToTxnRequest request, RequestAccess access)
     {
-        if (request.Transactions.Count > Limits.TransactionsPerRequest)
+        if (request.Transactions.Count > node.Shard.Knobs.TransactionsPerRequest)
         {
             return new AddPartitionsToTxnResponse { ErrorCode = ErrorCode.InvalidRequest };
         }

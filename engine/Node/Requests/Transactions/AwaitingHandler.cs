@@ -1,5 +1,6 @@
 using Testbed.Foundation;
 using Testbed.Node.Authorization;
+using Testbed.Node.Coordinators;
 using Testbed.Wire;
 
 namespace Testbed.Node.Requests.Transactions;
@@ -14,6 +15,11 @@ internal abstract class AwaitingHandler<TRequest> : RequestHandler<TRequest>
     /// <summary>Called for each request. It continues even if the connection closes meanwhile.</summary>
     protected abstract EngineTask<IResponse> Respond(TRequest request, RequestAccess access);
 
-    private async EngineTask Respond(Exchange exchange, TRequest request) =>
-        exchange.Respond(await Respond(request, exchange.Access));
+    private async EngineTask Respond(Exchange exchange, TRequest request)
+    {
+        ICoordinatorWatcher.Of(exchange.Shard)?.OnRequest(exchange, request);
+        var response = await Respond(request, exchange.Access);
+        ICoordinatorWatcher.Of(exchange.Shard)?.OnResponse(exchange, response);
+        exchange.Respond(response);
+    }
 }

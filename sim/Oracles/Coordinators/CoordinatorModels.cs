@@ -1,0 +1,72 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Coordinators;
+using Testbed.Node.Groups;
+using Testbed.Node.Requests;
+using Testbed.Node.Transactions;
+using Testbed.Sim.Plans;
+using Testbed.Wire;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Passes the steps of one broker incarnation to the models of its coordinators. Each model starts from the
+/// state that its coordinator has loaded, which other oracles compare with the log.
+/// </summary>
+/// <param name="shard">The broker's main shard.</param>
+/// <param name="groupIds">The groups to check. Only super users may use them.</param>
+/// <param name="transactionalIds">The transactional ids to check, with the same condition.</param>
+internal sealed class CoordinatorModels(
+    SimShard shard, IReadOnlyList<string> groupIds, IReadOnlyList<string> transactionalIds)
+    : ICoordinatorWatcher
+{
+    private readonly GroupCoordinatorModel _groups = new(shard, groupIds);
+    private readonly TransactionCoordinatorModel _transactions = new(shard, transactionalIds);
+
+    /// <summary>Does nothing unless the plan has careless clients.</summary>
+    public static void AddTo(World world, Plan plan)
+    {
+        var careless = plan.Clients.OfType<CarelessPlan>().ToList();
+        var groups = careless.Select(static one => one.Group)
+            .Union(plan.Clients.OfType<GroupMemberPlan>().Select(static one => one.Group))
+            .Union(plan.Clients.OfType<TransformerPlan>().Select(static one => one.Group))
+            .ToList();
+        var ids = careless.OfType<CarelessTransactorPlan>().Select(static one => one.TransactionalId)
+            .Union(plan.Clients.OfType<TransactionalPlan>().Select(static one => one.TransactionalId))
+            .ToList();
+        world.Trace.NewCoordinatorWatcher =
+            careless.Count > 0 ? shard => new CoordinatorModels(shard, groups, ids) : null;
+    }
+
+    public void OnRequest(Exchange exchange, IRequest request)
+    {
+        _groups.OnRequest(exchange, request);
+        _transactions.OnRequest(exchange, request);
+    }
+
+    public void OnHandled(Exchange exchange) => _groups.OnHandled(exchange);
+
+    public void OnResponse(Exchange exchange, IResponse response)
+    {
+        _groups.OnResponse(exchange, response);
+        _transactions.OnResponse(exchange, response);
+    }
+
+    public void OnLoaded(NodeContext node, GroupPartition groups) => _groups.OnLoaded(node, groups);
+
+    public void OnStep(GroupPartition groups, GroupCause cause, string? group = null) =>
+        _groups.OnStep(groups, cause, group);
+
+    public void OnWrite(GroupPartition groups, IReadOnlyList<GroupRecord> records, ProducerStamp producer) =>
+        _groups.OnWrite(groups, records, producer);
+
+    public void OnLoaded(NodeContext node, TransactionPartition transactions, Instant began) =>
+        _transactions.OnLoaded(node, transactions, began);
+
+    public void OnCleanup(TransactionPartition transactions, bool isOfTimeouts) =>
+        _transactions.OnCleanup(transactions, isOfTimeouts);
+
+    public void OnWrite(TransactionPartition transactions, string id, TransactionEntry? entry) =>
+        _transactions.OnWrite(transactions, id, entry);
+}

@@ -1,0 +1,36 @@
+using System.Collections.Generic;
+
+namespace Testbed.Tests.Planted;
+
+/// <summary>Bugs of coordinators that only careless clients and their models show.</summary>
+internal static class PlantedCoordinatorBugs
+{
+    public static IReadOnlyList<PlantedBug> All { get; } =
+    [
+        // A member that has missed one response loses all its partitions.
+        new("previous-member-epoch-lost", ["G12"], [
+            new(
+                "engine/Node/Groups/Consumer/ConsumerRecords.cs",
+                "PreviousMemberEpoch = assignment.PreviousEpoch,",
+                ""),
+        ]),
+
+        // A member that sends heartbeats but no SyncGroup stays in the group.
+        new("sync-awaited-for-ever", ["G13"], [
+            new("engine/Node/Groups/Classic/Rebalance.cs", "_syncBy = host.Now.PlusMs(LongestMs());", ""),
+        ]),
+
+        // A producer that asks to commit an aborted transaction is told that it has committed.
+        new("other-outcome-confirmed", ["T12"], [
+            new("engine/Node/Transactions/TransactionRules.cs", " && entry.IsCommit == isCommit", ""),
+        ]) { NeedsTransactions = true },
+
+        // Each added partition restarts the transaction's timeout.
+        new("transaction-timeout-restarted", ["T13"], [
+            new(
+                "engine/Node/Transactions/TransactionTable.cs",
+                "_deadlines.TryAdd(id, now.PlusMs(entry.TimeoutMs - usedMs));",
+                "_deadlines[id] = now.PlusMs(entry.TimeoutMs);"),
+        ]) { NeedsTransactions = true },
+    ];
+}
