@@ -4,6 +4,7 @@ using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Node.Requests;
+using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
 
@@ -21,7 +22,6 @@ internal sealed class StrictOracles : IStepWatcher
     private readonly World _world;
     private readonly Dictionary<string, NodeId> _hosts = [];
     private readonly List<ServedCall> _open = [];
-    private readonly Disturbances _disturbances;
     private readonly ErrorsHaveCauses _errors;
     private readonly ResponsesArePrompt _responses;
     private readonly ChangesHaveCauses _changes;
@@ -32,35 +32,46 @@ internal sealed class StrictOracles : IStepWatcher
     private readonly VotersAreAsked _voters;
     private readonly ThrottlesHold _throttles;
     private readonly FailoverIsFast _failover;
+    private readonly QuorumKeepsTime _quorum;
+    private readonly TopicsAreAsked _topics;
     private Instant _lookAt;
 
     public StrictOracles(Cluster cluster)
     {
         (_cluster, _world) = (cluster, cluster.World);
-        foreach (var id in cluster.Plan.MachineIds.Select(static id => new NodeId(id)))
+        var readers = Enumerable.Range(PlanCheck.FirstReader, cluster.Plan.Topics.Count);
+        foreach (var id in cluster.Plan.MachineIds.Concat(readers).Select(static id => new NodeId(id)))
         {
             _hosts.Add(SimNode.HostOf(id), id);
         }
-        _disturbances = new Disturbances(cluster);
-        _errors = new ErrorsHaveCauses(cluster, _disturbances);
-        _responses = new ResponsesArePrompt(cluster, _disturbances);
-        _changes = new ChangesHaveCauses(cluster, _disturbances);
-        _settles = new ClusterSettles(cluster, _disturbances);
+        Disturbances = new Disturbances(cluster);
+        _errors = new ErrorsHaveCauses(cluster, Disturbances);
+        _responses = new ResponsesArePrompt(cluster, Disturbances);
+        _changes = new ChangesHaveCauses(cluster, Disturbances);
+        _settles = new ClusterSettles(cluster, Disturbances);
         _leaders = new LeadersKeepTheIsr(cluster);
-        _decisions = new ControllerDecisions(cluster, _disturbances);
+        _decisions = new ControllerDecisions(cluster, Disturbances);
         _images = new ImagesAreComplete(cluster);
-        _voters = new VotersAreAsked(cluster, _disturbances);
-        _throttles = new ThrottlesHold(cluster, _disturbances);
-        _failover = new FailoverIsFast(cluster, _disturbances);
-        IOracle[] oracles = [_changes, _disturbances, _leaders, _decisions, _voters, _failover];
+        _voters = new VotersAreAsked(cluster, Disturbances);
+        _throttles = new ThrottlesHold(cluster, Disturbances);
+        _failover = new FailoverIsFast(cluster, Disturbances);
+        _quorum = new QuorumKeepsTime(cluster, Disturbances);
+        _topics = new TopicsAreAsked(_world, Disturbances);
+        IOracle[] oracles =
+        [
+            _changes, Disturbances, _leaders, _decisions, _voters, _failover, _quorum,
+            new RestartsStayClean(cluster, Disturbances), new EmptyVotersAbstain(cluster),
+        ];
         foreach (var oracle in oracles)
         {
             _world.Trace.AddOracle(oracle);
         }
         _world.Trace.AddStepWatcher(this);
-        _world.Network.Hindered = _disturbances.OnHindered;
-        _world.Network.Closing = new ConnectionsStayOpen(cluster, _disturbances).OnClosing;
+        _world.Network.Hindered = Disturbances.OnHindered;
+        _world.Network.Closing = new ConnectionsStayOpen(cluster, Disturbances).OnClosing;
     }
+
+    public Disturbances Disturbances { get; }
 
     private bool IsOn => !_world.Damage.IsAny;
 
@@ -72,6 +83,8 @@ internal sealed class StrictOracles : IStepWatcher
             (exchange.Writer.Errors ??= []).Clear();
             _open.Add(call);
             _voters.OnRequest(call);
+            _quorum.OnRequest(call);
+            _topics.OnRequest(call);
         }
     }
 
@@ -83,6 +96,8 @@ internal sealed class StrictOracles : IStepWatcher
             _responses.Look(call);
             _decisions.OnResponse(call, response);
             _voters.OnResponse(call, response);
+            _quorum.OnResponse(call, response);
+            _topics.OnResponse(call, response);
             _throttles.OnResponse(call, response);
             DescriptionsAreTrue.Check(_world, call, response);
         }
@@ -92,9 +107,10 @@ internal sealed class StrictOracles : IStepWatcher
     {
         if (IsOn)
         {
-            _disturbances.OnDecided(step);
+            Disturbances.OnDecided(step);
             _decisions.OnDecided(node, step);
             _images.OnDecided(node, step);
+            _topics.OnDecided(node, step);
         }
     }
 
@@ -118,7 +134,7 @@ internal sealed class StrictOracles : IStepWatcher
             return;
         }
         _lookAt = world.Now.PlusMs(LookEveryMs);
-        _disturbances.Look();
+        Disturbances.Look();
         _open.RemoveAll(static call => call.IsOver);
         _open.ForEach(_responses.Look);
         _settles.Look();
@@ -126,5 +142,7 @@ internal sealed class StrictOracles : IStepWatcher
         _leaders.Look();
         _decisions.Look();
         _voters.Look();
+        _quorum.Look();
+        _topics.Look();
     }
 }

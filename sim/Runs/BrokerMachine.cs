@@ -60,6 +60,9 @@ internal sealed class BrokerMachine : IWork
 
     public bool IsStopping => Running is { IsStopping: true };
 
+    /// <summary>Whether the last process that had started completely was asked to stop.</summary>
+    public bool WasStopped => _running is { IsStopping: true };
+
     /// <summary>Returns the plan's value of a setting at the node's last start, or null.</summary>
     public string? Setting(string name) => _startedWith.GetValueOrDefault(name);
 

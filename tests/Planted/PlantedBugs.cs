@@ -27,6 +27,7 @@ internal static class PlantedBugs
         .. PlantedQuorumBugs.All, .. PlantedReplicationBugs.All, .. PlantedGroupBugs.All,
         .. PlantedCoordinatorBugs.All,
         .. PlantedTransactionBugs.All, .. PlantedSecurityBugs.All, .. PlantedShardBugs.All,
+        .. PlantedStrictBugs.All,
     ];
 
     private static IReadOnlyList<PlantedBug> OfBroker { get; } =

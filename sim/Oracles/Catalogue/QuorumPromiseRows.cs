@@ -46,8 +46,8 @@ internal static class QuorumPromiseRows
         PromiseRow.Oracle("K12", "Metadata that cannot be applied stops the node.", "MetadataStops"),
         PromiseRow.Oracle(
             "K13",
-            "Messages with a wrong cluster id or directory id are rejected.",
-            "ForeignVoterProgram"),
+            "Messages with a wrong cluster id, directory id or epoch are rejected.",
+            "ForeignVoterProgram, FlawedQuorumCalls"),
         PromiseRow.Oracle(
             "K14",
             "A leader that cannot reach a majority steps down in bounded time.",
@@ -56,5 +56,8 @@ internal static class QuorumPromiseRows
             "K15",
             "The voters change only on request, and each node uses those of its log.",
             "VotersAreAsked"),
+        PromiseRow.Oracle("K16", "Resignations and pre-votes follow the fetch timeout.", "QuorumKeepsTime"),
+        PromiseRow.Oracle(
+            "K17", "A voter with a replaced disk helps no outdated candidate.", "EmptyVotersAbstain"),
     ];
 }

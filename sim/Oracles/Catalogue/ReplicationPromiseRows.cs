@@ -67,6 +67,7 @@ internal static class ReplicationPromiseRows
             "LeadersKeepTheIsr"),
         PromiseRow.Oracle(
             "I16", "A replica outside the ISR is copied within its throttles.", "ThrottlesHold"),
+        PromiseRow.Oracle("I17", "A broker that has lost nothing stays eligible.", "RestartsStayClean"),
         PromiseRow.Oracle("C1", "A leader epoch of a partition has one leader.", "BrokersTakePart"),
         PromiseRow.Oracle(
             "C2",
@@ -101,6 +102,7 @@ internal static class ReplicationPromiseRows
             "C10", "The controller decides as a model of its rules allows.", "ControllerDecisions"),
         PromiseRow.Oracle(
             "C11", "A broker describes the cluster as its metadata says.", "DescriptionsAreTrue"),
+        PromiseRow.Oracle("C12", "A topic is auto-created exactly if that is allowed.", "TopicsAreAsked"),
         PromiseRow.Oracle(
             "V1",
             "After the last fault, every node restarts and opens its partitions.",

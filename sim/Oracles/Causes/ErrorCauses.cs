@@ -73,7 +73,7 @@ internal static class ErrorCauses
         // Old versions get these errors in place of CONCURRENT_TRANSACTIONS.
         ErrorCode.NotEnoughReplicas => client is TransactionalPlan,
         ErrorCode.CoordinatorLoadInProgress => api == ApiKey.TxnOffsetCommit,
-        ErrorCode.ResourceNotFound => client is AccessAdminPlan,
+        ErrorCode.ResourceNotFound or ErrorCode.SecurityDisabled => client is AccessAdminPlan,
         _ => false,
     };
 }

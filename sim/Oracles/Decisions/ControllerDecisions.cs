@@ -60,6 +60,7 @@ internal sealed class ControllerDecisions(Cluster cluster, Disturbances disturba
         TopicDecisions.Judge(step);
         ReplicaDecisions.Judge(step);
         FeatureDecisions.Judge(step);
+        AccessDecisions.Judge(step);
         if (step.HasRecords || term.Contacts.Count > contactCount)
         {
             JudgeFencing(step);

@@ -66,7 +66,11 @@ internal sealed class VotersAreAsked(Cluster cluster, Disturbances disturbances)
     public void OnResponse(ServedCall call, IResponse response)
     {
         var change = ChangeIn(call.Request);
-        if (change is not null && call.Errors.Count == 0)
+        if (change is null && call.Api is ApiKey.AddRaftVoter or ApiKey.RemoveRaftVoter)
+        {
+            Require(call.Errors.Count > 0, call.Node, $"{call} succeeds, although it is invalid");
+        }
+        else if (change is not null && call.Errors.Count == 0)
         {
             var isDone = change == Upgrade
                 ? IsFormattedDynamic || _doneAt.ContainsKey(change)
@@ -124,7 +128,7 @@ internal sealed class VotersAreAsked(Cluster cluster, Disturbances disturbances)
             (UpdateFeaturesRequest, ErrorCode.InvalidUpdateVersion) => cluster.Machines.Count == 1,
             _ => response is DescribeQuorumResponse { Topics: [{ Partitions: [var told] }] }
                 && ImageFacts.AreSame(told.CurrentVoters.Select(static it => it.ReplicaId), voters)
-                && told.CurrentVoters.Count + told.Observers.Count == cluster.Machines.Count
+                && told.CurrentVoters.Count + told.Observers.Count >= cluster.Machines.Count
                 && told.HighWatermark <= Model.Committed.End.Value,
         };
     }

@@ -113,6 +113,38 @@ internal static class ClusterFeatures
         return plan.Promises == PromiseScope.Safety ? plan : plan with { Faults = [.. early] };
     }
 
+    /// <summary>
+    /// Cuts off a controller for longer than the timeouts of the quorum and of most broker sessions.
+    /// </summary>
+    public static Plan LongOutage(Plan plan, Prng random)
+    {
+        var id = plan.Controllers[random.Below(plan.Controllers.Count)].Value;
+        var outage = new NetworkPartition([id], random.Between(3_000, 7_000));
+        return plan.Nodes.Count == 1 || plan.Faults.Count == 0
+            ? plan
+            : With(plan, [outage with { AtMs = AnyTime(plan, random) }]);
+    }
+
+    /// <summary>
+    /// Lets one of three voters miss records. When it returns, the second has an empty disk and the third is
+    /// down. The plan's other faults make way, because they would upset this order.
+    /// </summary>
+    public static Plan ReplacedVoter(Plan plan, Prng random)
+    {
+        if (plan is not { Controllers.Count: 3, Promises: PromiseScope.Safety, DurationMs: > 3 * FormedMs })
+        {
+            return plan;
+        }
+        var nodes = plan.Nodes.Where(static it => it.IsController).OrderBy(_ => random.Next()).ToList();
+        Fault[] faults =
+        [
+            new ProcessCrash(nodes[0].Id, FormedMs) { AtMs = FormedMs },
+            new ProcessCrash(nodes[2].Id, random.Between(1, 6_000)) { AtMs = 2 * FormedMs },
+            .. nodes[1].Disks.Select(disk => new WipedDisk(nodes[1].Id, disk, 100) { AtMs = 2 * FormedMs }),
+        ];
+        return With(plan with { Faults = [] }, faults);
+    }
+
     public static Plan AllPermissions(Plan plan, Prng _) => plan.Security is null ? plan : plan with
     {
         Clients =

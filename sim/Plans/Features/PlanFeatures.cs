@@ -30,6 +30,8 @@ internal static class PlanFeatures
             Marks = [new("follower-lagged", 1_000)],
         },
         new("overlapping-outages", OneIn: 3, ClusterFeatures.OverlappingOutages),
+        new("long-outage", OneIn: 8, ClusterFeatures.LongOutage),
+        new("replaced-voter", OneIn: 3, ClusterFeatures.ReplacedVoter),
         new("all-permissions", OneIn: 2, ClusterFeatures.AllPermissions) { NeedsSecurity = true },
 
         // Groups and transactions

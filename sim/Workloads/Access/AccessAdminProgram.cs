@@ -4,6 +4,7 @@ using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Workloads;
 
@@ -71,6 +72,7 @@ internal sealed class AccessAdminProgram(
     {
         0 => SetPassword(tenant),
         1 => _random.Chance(1, 3) ? DeletePassword(tenant) : SetPassword(tenant),
+        2 when tenant.TriesAllApis => DeleteSimilar(NewAcl(tenant)),
         < 9 => _random.Below(tenant.TriesAllApis ? 3 * AclsMax : AclsMax) < _acls.Count - 1
             ? DeleteAcl()
             : Create(tenant.TriesAllApis ? Widened(NewAcl(tenant)) : NewAcl(tenant)),
@@ -159,6 +161,26 @@ internal sealed class AccessAdminProgram(
             client.Shard.Trace.Mark("client.acl-deleted");
             oracles.Acls.OnChanged(acl, sentAt, isCreated: false);
         }
+    }
+
+    /// <summary>Deletes by a filter that leaves some fields of the ACL open.</summary>
+    private async EngineTask DeleteSimilar(Acl acl)
+    {
+        const sbyte Any = 1;
+        var filter = new DeleteAclsRequestFilter
+        {
+            ResourceTypeFilter = IsOpen() ? Any : (sbyte)acl.Resource,
+            ResourceNameFilter = _random.Chance(1, 6) ? null : acl.Name,
+            PatternTypeFilter = (sbyte)_random.Between(Any, (int)AclPattern.Prefixed),
+            PrincipalFilter = IsOpen() ? null : acl.Principal,
+            HostFilter = IsOpen() ? null : acl.Host,
+            Operation = IsOpen() ? Any : (sbyte)acl.Operation,
+            PermissionType = IsOpen() ? Any : (sbyte)acl.Permission,
+        };
+        await client.Cluster.SendToController<DeleteAclsResponse>(
+            new DeleteAclsRequest { Filters = [filter] }, new RequestOptions(TimeoutMs));
+
+        bool IsOpen() => _random.Chance(1, 2);
     }
 
     private QuotaPart[] EntityOf(TenantPlan tenant) => _random.Below(6) switch

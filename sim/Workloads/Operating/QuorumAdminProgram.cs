@@ -28,6 +28,11 @@ internal sealed class QuorumAdminProgram(AdminLine line, QuorumAdminPlan plan)
             if (await line.Send<DescribeQuorumResponse>(_ => request) is
                 { Nodes.Count: > 0, Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None } quorum] }] })
             {
+                // A controller that may lose its disk could forget the epoch that makes a request wrong.
+                if (line.Plan.Promises == PromiseScope.All)
+                {
+                    _ = new FlawedQuorumCalls(line).Send(new(quorum.LeaderId), new(quorum.LeaderEpoch));
+                }
                 for (var count = line.OneOf(1, 1, 2); count > 0; count--)
                 {
                     _ = Change(quorum);

@@ -36,7 +36,7 @@ internal sealed class ScratchTopics(AdminLine line)
         {
             Topics = OnceOrTwice(NewTopic()),
             TimeoutMs = TimeoutMs,
-            ValidateOnly = version > 0 && line.Slips(),
+            ValidateOnly = version > 0 && Random.Chance(1, 4),
         });
 
     public async EngineTask Delete()

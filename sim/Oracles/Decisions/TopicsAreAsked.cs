@@ -1,0 +1,79 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Node.Metadata;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Checks that a Metadata request creates an unknown topic exactly if the client and the broker allow it.
+/// </summary>
+internal sealed class TopicsAreAsked(World world, Disturbances disturbances)
+{
+    public const string PromiseId = "C12";
+
+    private const long LimitMs = 2_000;
+
+    private readonly HashSet<string?> _allowed = [];
+    private readonly Dictionary<string, Instant> _triedAt = [];
+    private readonly Queue<(string Topic, ServedCall Call)> _due = [];
+
+    public void OnRequest(ServedCall call)
+    {
+        if (call.Request is CreateTopicsRequest creation)
+        {
+            _allowed.UnionWith(creation.Topics.Select(static topic => topic.Name));
+        }
+        else if (call.Request is MetadataRequest { Topics: { } topics } && MayCreate(call))
+        {
+            _allowed.UnionWith(topics.Select(static topic => topic.Name));
+        }
+    }
+
+    public void OnResponse(ServedCall call, IResponse response)
+    {
+        if (response is MetadataResponse { Topics: [{ Name: { } name and not ['_', ..] }] }
+            && call.Errors is [ErrorCode.UnknownTopicOrPartition] && MayCreate(call))
+        {
+            _due.Enqueue((name, call));
+        }
+    }
+
+    public void OnDecided(NodeId node, ControllerStep step)
+    {
+        if (step is not { Request: CreateTopicsRequest request, Access.Who: not null })
+        {
+            return;
+        }
+        foreach (var name in request.Topics.Select(static topic => topic.Name))
+        {
+            _triedAt[name] = world.Now;
+            if (!_allowed.Contains(name))
+            {
+                world.Fail(new BrokenPromise(PromiseId, $"no client has asked to create {name}"), node);
+            }
+        }
+    }
+
+    /// <summary>An attempt that was still running when the request came counts for it.</summary>
+    public void Look()
+    {
+        while (_due.TryPeek(out var next) && world.Now.MsSince(next.Call.BeganAt) > LimitMs)
+        {
+            var (topic, call) = _due.Dequeue();
+            if (call.BeganAt.MsSince(_triedAt.GetValueOrDefault(topic)) > LimitMs
+                && disturbances.IsQuietSince(call.BeganAt))
+            {
+                var words = $"the broker has not tried to create {topic} for {call}";
+                world.Fail(new BrokenPromise(PromiseId, words), call.Node);
+            }
+        }
+    }
+
+    private static bool MayCreate(ServedCall call) =>
+        call.Request is MetadataRequest { AllowAutoTopicCreation: true }
+        && call.Server.Setting("auto.create.topics.enable") != "false";
+}

@@ -1,0 +1,93 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Models.Histories;
+using Testbed.Node.Quorum;
+using Testbed.Node.Replication;
+using Testbed.Node.Requests;
+using Testbed.Sim.Runs;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Checks what follows from controller.quorum.fetch.timeout.ms. A leader without fetches from a majority
+/// resigns, a follower gives up a silent leader, and a node with a live leader grants no pre-vote (KIP-996).
+/// </summary>
+internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances) : IOracle
+{
+    public const string PromiseId = "K16";
+
+    private const long SlackMs = 300;
+
+    private readonly Dictionary<NodeId, Instant> _roleSince = [];
+    private readonly Dictionary<(NodeId Leader, NodeId Voter), Instant> _fetchedAt = [];
+
+    AppendEvents IOracle.Reads => AppendEvents.None;
+
+    public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
+    {
+        // Installing a snapshot truncates the log, and starts the follower's timeout anew.
+        if (happened is QuorumRoleChanged or QuorumStateRead or QuorumStateSaved
+            or LogTruncated { Partition.Topic: MetadataQuorum.Topic })
+        {
+            _roleSince[node] = time;
+        }
+    }
+
+    public void OnRequest(ServedCall call)
+    {
+        if (call is { Api: ApiKey.Fetch or ApiKey.FetchSnapshot, Exchange.Policy.IsOfController: true })
+        {
+            _fetchedAt[(call.Node, call.Sender)] = call.BeganAt;
+        }
+    }
+
+    public void OnResponse(ServedCall call, IResponse response)
+    {
+        if (response is VoteResponse { Topics: [{ Partitions: [{ VoteGranted: true }] }] }
+            && call.Request is VoteRequest { Topics: [{ Partitions: [{ PreVote: true }] }] }
+            && HasLiveLeader(call.Server) && call.BeganAt == cluster.World.Now)
+        {
+            Fail(call.Node, $"the node grants a pre-vote to node {call.Sender} despite a live leader");
+        }
+    }
+
+    public void Look()
+    {
+        foreach (var machine in cluster.Machines)
+        {
+            var (id, now) = (machine.Node.Id, cluster.World.Now);
+            if (!disturbances.IsTimely || !HasLiveLeader(machine) || disturbances.WasTroubled(id, now))
+            {
+                continue;
+            }
+            var leader = machine.Running!.Quorum!.Leader;
+            var heardAt =
+                leader == id ? MajorityFetchedAt(machine) : cluster.World.Network.ReachedAt(id, leader);
+            var limitMs = machine.Setting("controller.quorum.fetch.timeout.ms", 2_000) * 3 / 2 + SlackMs;
+            if (now.MsSince(Instant.Max(heardAt, _roleSince[id])) > limitMs && !IsChangingRole(machine))
+            {
+                Fail(id, $"the node counts on leader {leader}, without contact since {heardAt}");
+            }
+        }
+    }
+
+    private static bool HasLiveLeader(BrokerMachine machine) =>
+        machine.Running?.Quorum is { LiveLeader.Value: >= 0 };
+
+    private static bool IsChangingRole(BrokerMachine machine) =>
+        machine.Running!.Metadata.Epoch != machine.Running.Quorum!.Epoch;
+
+    private Instant MajorityFetchedAt(BrokerMachine leader)
+    {
+        var (id, voters) = (leader.Node.Id, cluster.Oracles.Quorum.Model.VotersOf(leader.Node.Id));
+        return voters.Select(voter => voter == id ? Instant.Never : _fetchedAt.GetValueOrDefault((id, voter)))
+            .OrderDescending().ElementAt(voters.Count / 2);
+    }
+
+    private void Fail(NodeId node, string words) =>
+        cluster.World.Fail(new BrokenPromise(PromiseId, words), node);
+}

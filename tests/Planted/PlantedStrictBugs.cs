@@ -1,0 +1,119 @@
+using System.Collections.Generic;
+
+namespace Testbed.Tests.Planted;
+
+/// <summary>
+/// One bug for each oracle of strict plans. Retries and timeouts hide most of them from clients.
+/// </summary>
+internal static class PlantedStrictBugs
+{
+    public static IReadOnlyList<PlantedBug> All { get; } =
+    [
+        // The broker refuses every second fetch of a session, and clients just open another.
+        new("session-epoch-stands-still", ["E1"], [
+            new("engine/Node/Requests/Fetching/FetchSessions.cs", "session.AdvanceEpoch();", ""),
+        ]),
+
+        // The broker closes the connection of a valid admin request.
+        new("admin-request-dropped", ["E2"], [
+            new(
+                "engine/Node/Requests/Admin/ControllerRequestHandler.cs",
+                "request is CreateAclsRequest acls && AclRequests.IsMalformed(acls)",
+                "timeoutMs(request) > TimeoutMinMs"),
+        ]),
+
+        // A follower's fetch gets new records only when its wait ends.
+        new("followers-not-woken", ["E3"], [
+            new("engine/Node/Replication/PartitionWaits.cs", "Tell(_followers, addedBytes);", ""),
+        ]) { Replicas = 3 },
+
+        // A broker sends its heartbeats once per session timeout.
+        new("heartbeats-too-rare", ["E4"], [
+            new(
+                "engine/Node/Metadata/BrokerMembership.cs",
+                "PlusMs(_heartbeatMs)",
+                "PlusMs(_heartbeatMs + self.TimeoutMs)"),
+        ]) { Replicas = 3 },
+
+        // A follower that has caught up rejoins the ISR only at the periodic check.
+        new("follower-rejoins-late", ["V4"], [
+            new("engine/Node/Replication/Partition.cs", "_self.IsrKeeper?.OnOutOfSyncFetch(this);", ""),
+        ]) { Replicas = 3 },
+
+        // The controller waits for the session timeout although the broker refuses connections.
+        new("death-goes-unnoticed", ["V5"], [
+            new("engine/Node/Metadata/BrokerMonitor.cs", "_onLost(_broker, Epoch, true);", ""),
+        ]) { Replicas = 3 },
+
+        // A stalled follower stays in the ISR for too long.
+        new("lag-limit-doubled", ["I15"], [
+            new(
+                "engine/Node/Replication/LeaderCore.cs",
+                "var lagMaxMs = terms.LagMaxMs;",
+                "var lagMaxMs = 2 * terms.LagMaxMs;"),
+        ]) { Replicas = 3 },
+
+        // A follower does not count the bytes that it copies.
+        new("follower-throttle-unspent", ["I16"], [
+            new(
+                "engine/Node/Followers/ReplicaFetcher.cs",
+                "node.FollowerThrottle.Spend(result.Records.Memory.Length);",
+                ""),
+        ]) { Replicas = 3 },
+
+        // A killed broker always registers as unclean.
+        new("kill-counts-as-loss", ["I17"], [
+            new("engine/Node/Metadata/IncarnationFile.cs", "last = epoch;", ""),
+        ]),
+
+        // CreateTopics ignores ValidateOnly.
+        new("validation-creates-topic", ["C10"], [
+            new(
+                "engine/Node/Requests/Admin/ControllerRules.cs",
+                "created.Respond, static request => request.ValidateOnly",
+                "created.Respond, static _ => false"),
+        ]),
+
+        // Metadata lists all replicas as in sync.
+        new("replicas-told-as-isr", ["C11"], [
+            new(
+                "engine/Node/Requests/Reading/MetadataHandler.cs",
+                "new List<int>(partition.Isr)",
+                "new List<int>(partition.Replicas)"),
+        ]) { Replicas = 3 },
+
+        // Metadata creates a topic against the wish of the client.
+        new("auto-creation-forced", ["C12"], [
+            new(
+                "engine/Node/Requests/Reading/MetadataHandler.cs",
+                "query.Request.AllowAutoTopicCreation &&",
+                ""),
+        ]),
+
+        // A snapshot omits the brokers' racks, on all nodes alike.
+        new("rack-not-in-snapshot", ["K8"], [
+            new("engine/Node/Controller/Image/BrokerRecords.cs", "Rack = broker.Rack,", ""),
+        ]) { Replicas = 3 },
+
+        // RemoveRaftVoter ignores the cluster id.
+        new("voters-of-any-cluster", ["K15"], [
+            new(
+                "engine/Node/Requests/Quorum/VoterAdmin.cs",
+                "clusterId is null || clusterId == quorum.ClusterId",
+                "true"),
+        ]) { Replicas = 3 },
+
+        // A voter that returns from a partition can depose a healthy leader.
+        new("pre-vote-despite-leader", ["K16"], [
+            new("engine/Node/Quorum/Raft/Rules/VoteRules.cs", "!hasLiveLeader && isUpToDate", "isUpToDate"),
+        ]) { Replicas = 3 },
+
+        // A controller on an empty disk votes as if it had lost nothing.
+        new("empty-voter-votes", ["K17"], [
+            new(
+                "engine/Node/Quorum/QuorumOpening.cs",
+                "!_settings.IsFormatted && log.End == Offset.Zero",
+                "false"),
+        ]) { Replicas = 3 },
+    ];
+}
