@@ -13,7 +13,6 @@ internal static class PlanCheck
 
     private const int BrokerIdMax = 100;
     private const int PartitionsMax = 1_000;
-    private const long FirstOffsetMax = 1L << 53;
     private const long DurationMsMax = 30L * 24 * 3_600_000;
 
     /// <exception cref="PlanException">
@@ -44,6 +43,7 @@ internal static class PlanCheck
         .. plan.Format?.Problems(plan) ?? [],
         .. CarelessPlan.Problems(plan),
         .. PlanKnobs.Problems(plan),
+        .. HighOffsets.Problems(plan),
         .. plan.Clients.OfType<ChurnerPlan>().SelectMany(client => client.Problems(plan)),
         .. plan.Clients.OfType<ReconfigurerPlan>().SelectMany(static client => client.Problems()),
     ];
@@ -113,10 +113,6 @@ internal static class PlanCheck
             if (topic.Replicas < 1 || topic.Replicas > brokers)
             {
                 yield return $"topics: {topic.Name} needs 1..{brokers} replicas, at most one per broker.";
-            }
-            if (topic.FirstOffset is < 0 or > FirstOffsetMax)
-            {
-                yield return $"topics: {topic.Name} needs a firstOffset of 0..{FirstOffsetMax}.";
             }
             var isKeyed = topic.IsCompacted && !plan.IsChurned(topic);
             if (topic.Partitions is < 1 or > PartitionsMax || (isKeyed && topic.Partitions > 1))

@@ -26,6 +26,7 @@ internal sealed class FirstOffsets(Dictionary<string, Offset> byDirectory) : IDi
                 var partition = new TopicPartition(topic.Name, index);
                 byDirectory.Add(partition.ToString(), first);
                 expected.Oracles.Audit?.Starts.Allow(partition, first);
+                expected.Topic(topic.Name).Histories.ElementAtOrDefault(index)?.OnDeletedBelow(first.Value);
             }
         }
         world.Trace.AddDiskWatcher(new FirstOffsets(byDirectory));

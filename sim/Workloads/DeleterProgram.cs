@@ -35,7 +35,7 @@ internal sealed class DeleterProgram(ClientContext client, ExpectedTopic topic, 
             return;
         }
         client.Expected.Oracles.OnEndTold(client.LeaderOf(partition), partition, end.Offset);
-        var before = random.Between(0, end.Offset.Value);
+        var before = random.Between(long.Min(topic.Plan.FirstOffset, end.Offset.Value), end.Offset.Value);
         topic.Histories[index].OnDeletedBelow(before);
         client.Expected.Oracles.Audit?.Starts.Allow(partition, new Offset(before));
         var deleted = await _admin.DeleteRecords(partition, before, TimeoutMs);

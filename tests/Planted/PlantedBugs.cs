@@ -288,6 +288,7 @@ internal static class PlantedBugs
         ]),
 
         .. PlantedDirectoryBugs.All,
+        .. PlantedLogBugs.All,
         .. PlantedOrderBugs.All,
     ];
 

@@ -52,6 +52,7 @@ internal static class PlanFeatures
         {
             Marks = [new("client.broker-reconfigured", 500)],
         },
+        new("high-offsets", OneIn: 4, HighOffsets.AddTo),
         new("knobs", OneIn: 2, PlanKnobs.AddTo),
         new(SpoiledFiles.Named, OneIn: 5, SpoiledFiles.AddTo) { Marks = [new("snapshot-refused", 1_000)] },
 

@@ -67,7 +67,6 @@ internal static class ChurnDraw
         topic = topic with
         {
             Partitions = (int)random.Between(1, 2),
-            FirstOffset = random.Chance(1, 2) ? (1L << (int)random.Between(31, 32)) - random.Below(200) : 0,
             Configs = SettingsDraw.Add(topic.Configs.Remove("retention.ms"), always, random),
         };
         return topic with { Configs = SettingsDraw.AddToTopic(topic, settings, random) };
