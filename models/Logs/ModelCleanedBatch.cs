@@ -43,7 +43,7 @@ internal static class ModelCleanedBatch
     }
 
     /// <summary>
-    /// Returns the expected delete horizon. It is set once, when compaction first finds a tombstone, or a
+    /// Returns the expected delete horizon. It is set once, when compaction first maps a tombstone, or finds a
     /// marker whose transaction has no batches left.
     /// </summary>
     private static long? HorizonOf(
@@ -55,7 +55,7 @@ internal static class ModelCleanedBatch
         }
         var begins = batch.IsControl
             ? fate.IsSettled(batch)
-            : left.Records.Any(static record => record.Value is null);
+            : fate.IsMapped(batch) && left.Records.Any(static record => record.Value is null);
         return batch.HorizonMs ?? (begins ? cleaning.NowMs + cleaning.DeleteRetentionMs : null);
     }
 }

@@ -15,6 +15,8 @@ namespace Testbed.Models.Logs;
 internal sealed class ModelRecordFate(
     IReadOnlyList<ModelBatch> before, ModelHistory history, ModelCleaning cleaning, Offset mappedEnd)
 {
+    public bool IsMapped(ModelBatch batch) => batch.EndOffset <= mappedEnd;
+
     public ModelFate Of(ModelBatch batch, ModelEntry record)
     {
         if (batch.IsControl)

@@ -12,7 +12,7 @@ namespace Testbed.Log;
 /// max timestamp is that of the remaining records, or the log append time.
 /// </summary>
 /// <remarks>
-/// The first compaction that sees a tombstone sets the batch's delete horizon to now + delete.retention.ms
+/// The first compaction that maps a tombstone sets the batch's delete horizon to now + delete.retention.ms
 /// (KIP-534). The same holds for a marker whose transaction has no records left. The batch keeps that horizon
 /// even after its last tombstone is removed. An unchanged batch causes no allocation.
 /// </remarks>
@@ -56,7 +56,9 @@ public sealed class BatchFilter(IBuffers buffers, OffsetMap map, RemovalRule rul
         {
             return WithoutRecords(batch, keeping.KeepsHeader);
         }
-        var beginsHorizon = batch.DeleteHorizonMs is null && (_keepsTombstone || keeping.StartsHorizon);
+        // A tombstone above the mapped end has not removed its key's values yet, so its time must not run.
+        var hasMappedTombstone = _keepsTombstone && batch.LastOffset < map.MappedEnd.Value;
+        var beginsHorizon = batch.DeleteHorizonMs is null && (hasMappedTombstone || keeping.StartsHorizon);
         return _keptCount == batch.RecordsCount && !beginsHorizon
             ? new FilteredBatch { Kind = FilteredKind.Unchanged, MaxTimestampMs = batch.MaxTimestamp }
             : Rebuilt(batch, records, beginsHorizon ? rule.NowMs + deleteRetentionMs : batch.DeleteHorizonMs);
