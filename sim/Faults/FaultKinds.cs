@@ -37,6 +37,7 @@ public static class FaultKinds
         new(TornSector.Named, typeof(TornSector), 3, TornSector.Draw),
         new(LostDirectoryEntry.Named, typeof(LostDirectoryEntry), 3, LostDirectoryEntry.Draw),
         new(IndexRot.Named, typeof(IndexRot), 3, IndexRot.Draw),
+        new(LeaderAhead.Named, typeof(LeaderAhead), 0, LeaderAhead.Draw) { IsOfFeature = true },
         new(SpoiledFiles.Named, typeof(SpoiledFiles), 0, SpoiledFiles.Draw) { IsOfFeature = true },
         new(SlowDisk.Named, typeof(SlowDisk), 3, SlowDisk.Draw),
         new(IoErrorOnce.Named, typeof(IoErrorOnce), 3, IoErrorOnce.Draw),

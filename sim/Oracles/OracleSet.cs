@@ -152,6 +152,7 @@ public sealed class OracleSet
     public void OnMetadata(NodeId node, MetadataImage image)
     {
         Access?.Versions.OnMetadata(_world, node, image);
+        Audit?.OnMetadata(image);
         _stops.OnApplied(_world, node);
         _decisions.Check(_world, node, image);
         _images.Check(_world, node, image);

@@ -10,6 +10,7 @@ public sealed record TopicPlan
 {
     internal const string FlushMessages = "flush.messages";
     internal const string FlushMs = "flush.ms";
+    internal const string Unclean = "unclean.leader.election.enable";
 
     public required string Name { get; init; }
 

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Workloads;
@@ -40,6 +41,7 @@ internal sealed class FirstOffsets(Dictionary<string, Offset> byDirectory) : IDi
             && SegmentNames.Find(directory.Live, first) is null)
         {
             disk.Tree.Put(directory, SegmentNames.Of(first), []);
+            disk.Tree.Put(directory, SegmentNames.SnapshotOf(first), ProducerSnapshot.Format(new()));
         }
     }
 

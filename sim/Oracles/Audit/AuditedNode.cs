@@ -27,6 +27,9 @@ internal sealed class AuditedNode(
     public AuditedReplica? Find(TopicPartition name) =>
         node.Partitions.Find(name.Topic, name.Partition) is { } partition ? Of(partition) : null;
 
+    public IReadOnlyList<int> AssignedTo(Partition partition) =>
+        node.Metadata.Image.Topic(partition.TopicId)?.Partitions[partition.Name.Partition].Replicas ?? [];
+
     public ConfiguredValues ValuesOf(string topic) =>
         ConfiguredValues.Of(node.Metadata.Image, machine.Id, file, topic);
 
@@ -35,7 +38,7 @@ internal sealed class AuditedNode(
     /// </summary>
     public void OnChanged(IReadOnlyCollection<Uuid> topics)
     {
-        Work.OnConfigured(ValuesOf(""));
+        Work.OnConfigured(ValuesOf(""), world.Now);
         foreach (var partition in topics.SelectMany(node.Partitions.Of))
         {
             _ = Of(partition);

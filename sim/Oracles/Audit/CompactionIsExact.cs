@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
@@ -15,22 +16,33 @@ internal sealed class CompactionIsExact
     private readonly AuditedReplica _replica;
     private readonly DiskSegment _cleaned;
     private readonly List<DiskSegment> _segments;
+    private readonly List<AuditedReplica> _peers;
     private readonly ImpliedState _implied;
     private readonly Dictionary<ulong, DiskRecord> _newest;
     private readonly Offset _decidedEnd;
 
-    public CompactionIsExact(AuditedReplica replica, DiskSegment cleaned)
+    public CompactionIsExact(AuditedReplica replica, DiskSegment cleaned, List<AuditedReplica> peers)
     {
-        (_replica, _cleaned, _segments) = (replica, cleaned, replica.Segments());
+        (_replica, _cleaned, _segments, _peers) = (replica, cleaned, replica.Segments(), peers);
         _implied = new ImpliedState(_segments.SelectMany(static segment => segment.Batches));
         _decidedEnd = Offset.Min(_segments[^1].Base, replica.Partition.LastStableOffset);
         _newest = _implied.NewestBelow(_decidedEnd);
     }
 
-    /// <summary>Finds a record that a finished compaction should have removed.</summary>
-    public static string? Leftover(AuditedReplica replica, Offset cleanedEnd)
+    /// <summary>Checks that a finished compaction has kept to its map, and left nothing obsolete.</summary>
+    public static string? OfResult(AuditedReplica replica, LogCleaned result, long keysMax)
     {
-        var implied = new ImpliedState(replica.Batches());
+        var (batches, cleanedEnd) = (replica.Batches(), result.CleanedEnd);
+        var implied = new ImpliedState(batches);
+        if (batches.Find(batch => batch.End <= cleanedEnd && batch.Header.HorizonMs is null
+            && batch.Records.Exists(static record => record.IsTombstone)) is { } immortal)
+        {
+            return $"compaction has left the tombstones at {immortal.Base} without a delete horizon";
+        }
+        if (implied.Records.Count(it => it.Offset >= result.FirstDirty && it.Offset < cleanedEnd) > keysMax)
+        {
+            return $"compaction up to {cleanedEnd} has kept more new keys than its map of {keysMax} holds";
+        }
         var newest = implied.NewestBelow(cleanedEnd);
         return implied.Records.TakeWhile(record => record.Offset < cleanedEnd)
             .Where(record => record.Offset >= replica.Log.StartOffset
@@ -97,7 +109,7 @@ internal sealed class CompactionIsExact
         var (before, after) = (old.Header, now.Header);
         if (before == after)
         {
-            return OfHorizon(before, old);
+            return null;
         }
         if (Identity(before) != Identity(after) || now.Records.Except(old.Records).Any()
             || (now.Records.Count > 0 && before.Codec != after.Codec)
@@ -125,8 +137,7 @@ internal sealed class CompactionIsExact
         }
         var leftMs = horizonMs - _replica.Machine.WallMsMax;
         var isRight = leftMs is null
-            ? !now.Records.Exists(static record => record.IsTombstone)
-            : _replica.Settings.Exists(settings => leftMs <= settings.DeleteRetentionMs
+            || _replica.Settings.Exists(settings => leftMs <= settings.DeleteRetentionMs
                 && leftMs >= settings.DeleteRetentionMs - _replica.WallMsSinceAtMost(_replica.NotCleaningAt));
         return isRight ? null : "does not set its delete horizon by delete.retention.ms";
     }
@@ -134,11 +145,29 @@ internal sealed class CompactionIsExact
     private string? OfRemoved(DiskBatch old, IEnumerable<DiskRecord> removed)
     {
         var isExpired = old.Header.HorizonMs <= _replica.Machine.WallMsMax;
-        return removed
-            .Where(record => !_implied.IsAborted(old) && record.Key is { } key
-                && !(isExpired && (record.IsTombstone || old.IsMarker))
-                && (old.IsMarker || _newest.GetValueOrDefault(key).Offset <= record.Offset))
-            .Select(static record => $"removes offset {record.Offset}, which is neither obsolete nor expired")
-            .FirstOrDefault();
+        foreach (var record in _implied.IsAborted(old) ? [] : removed)
+        {
+            if (record.Key is not { } key
+                || (!old.IsMarker && _newest.GetValueOrDefault(key).Offset > record.Offset))
+            {
+                continue;
+            }
+            if (!isExpired || !(record.IsTombstone || old.IsMarker))
+            {
+                return $"removes offset {record.Offset}, which is neither obsolete nor expired";
+            }
+            if (record.IsTombstone && _peers.Find(peer => HasOlderValue(peer, record)) is { } behind)
+            {
+                return $"removes tombstone {record.Offset} while node {behind.Machine.Id} has the value";
+            }
+        }
+        return null;
     }
+
+    /// <summary>Such a replica would bring the value back if it missed the tombstone.</summary>
+    private bool HasOlderValue(AuditedReplica peer, DiskRecord tombstone) =>
+        !peer.Machine.Disks.Any(static disk => disk.IsTampered) && !peer.Log.SegmentLock.IsTaken
+        && peer.Batches().Exists(batch => !batch.Header.IsControl && batch.Base < tombstone.Offset
+            && batch.Records.Exists(it => it.Key == tombstone.Key && it.Offset < tombstone.Offset
+                && it.Offset >= Offset.Max(peer.Log.StartOffset, _replica.Log.StartOffset)));
 }

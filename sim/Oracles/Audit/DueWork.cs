@@ -11,18 +11,26 @@ internal sealed class DueWork
 {
     private readonly Dictionary<FileNode, Dictionary<string, Offset>> _checkpoints = [];
     private readonly Dictionary<AuditedReplica, (ConfiguredValues, LogSettings)> _agreed = [];
+    private readonly List<(Instant Since, long KeysMax)> _maps = [];
     private long _backoffMsMax;    // a timer that is set keeps its interval
-    private long _mapBytesMin = long.MaxValue;
 
-    public void OnConfigured(ConfiguredValues values)
+    public void OnConfigured(ConfiguredValues values, Instant now)
     {
         _backoffMsMax = long.Max(_backoffMsMax, values.BrokerNumber("log.cleaner.backoff.ms"));
-        _mapBytesMin = long.Min(_mapBytesMin, values.BrokerNumber("log.cleaner.dedupe.buffer.size"));
+        var keysMax = values.BrokerNumber("log.cleaner.dedupe.buffer.size") / OffsetMap.SlotBytes * 9 / 10;
+        if (_maps.Count == 0 || _maps[^1].KeysMax != keysMax)
+        {
+            _maps.Add((now, keysMax));
+        }
     }
+
+    /// <summary>The most keys that the map of a compaction holds if it started after this time.</summary>
+    public long KeysMaxSince(Instant then) =>
+        long.Max(1, _maps.Skip(_maps.FindLastIndex(map => map.Since < then)).Max(static map => map.KeysMax));
 
     /// <summary>Whether a batch may have more keys than the cleaner's map holds.</summary>
     public bool MayOverflowMap(AuditedReplica replica) => replica.Batches().Exists(
-        batch => batch.Header.RecordsCount > _mapBytesMin / OffsetMap.SlotBytes * 9 / 10);
+        batch => batch.Header.RecordsCount > _maps.Min(static map => map.KeysMax));
 
     public IEnumerable<DueTask> Of(AuditedReplica replica, ConfiguredValues values)
     {

@@ -38,6 +38,12 @@ internal static class IndexesAreOfLog
         {
             yield return $"the recovery point {log.RecoveryPoint} is not in the active segment";
         }
+        if (log.LogDir.LogStarts.Of(log.Partition) > log.StartOffset
+            || log.LogDir.RecoveryPoints.Of(log.Partition) > log.EndOffset
+            || replica.Partition.CompactedEnd > segments[^1].Base)
+        {
+            yield return "a checkpoint still covers offsets that were truncated";
+        }
         if (replica.Files.Keys.Any(name => SegmentNames.Read(name, ".snapshot") > log.EndOffset))
         {
             yield return $"a producer snapshot is above the log end {log.EndOffset}";

@@ -25,6 +25,7 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
     private readonly SortedList<int, AuditedNode> _nodes = [];
     private readonly Dictionary<(NodeId, TopicPartition), ReplicaPast> _pasts = [];
     private readonly HashSet<TopicPartition> _compacted = [];
+    private readonly HashSet<TopicPartition> _unclean = [];
     private readonly List<(NodeId Node, TopicPartition Partition)> _waiting = [];    // until they are still
     private readonly BufferPool _buffers = new(world.Options.RetainedBufferBytes, poison: false);
     private readonly RepairsHaveCauses _repairs = new(world);
@@ -95,8 +96,8 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
                 OnCleaned(node, log);
                 break;
             case LogCleaned log when Find(node, log.Partition) is { } replica:
-                replica.Check(
-                    CompactionIsExact.PromiseId, CompactionIsExact.Leftover(replica, log.CleanedEnd));
+                var keysMax = _nodes[node.Value].Work.KeysMaxSince(replica.NotCleaningAt);
+                replica.Check(CompactionIsExact.PromiseId, CompactionIsExact.OfResult(replica, log, keysMax));
                 break;
             case CleaningStopped log when Find(node, log.Partition) is { } replica:
                 replica.IsUncleanable |= _nodes[node.Value].Work.MayOverflowMap(replica);
@@ -147,6 +148,17 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
         }
     }
 
+    public void OnMetadata(MetadataImage image)
+    {
+        foreach (var topic in image.Topics)
+        {
+            foreach (var partition in topic.Partitions.Where(static partition => partition.IsRecovering))
+            {
+                _unclean.Add(new TopicPartition(topic.Name, partition.Index));
+            }
+        }
+    }
+
     /// <summary>Call when all replicas have caught up.</summary>
     public void OnRest()
     {
@@ -154,7 +166,7 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
             .Where(replica => !world.Damage.IsAny && TryAudit(replica)).ToList();
         foreach (var replica in replicas.Where(replica => _compacted.Contains(replica.Partition.Name)))
         {
-            foreach (var other in replicas.Where(other => other.Partition.Name == replica.Partition.Name
+            foreach (var other in PeersOf(replica).Where(other => replicas.Contains(other)
                 && other.Partition.IsLeader != replica.Partition.IsLeader
                 && other.Partition.HighWatermark == replica.Log.EndOffset
                 && other.Log.EndOffset == replica.Partition.HighWatermark))
@@ -199,7 +211,7 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
 
     private void OnRebuilt(NodeId node, TopicPartition partition, Offset end)
     {
-        if (end == Offset.Zero)
+        if (PastOf(node, partition).Deleted.Values.Any(gone => gone.End > end))
         {
             PastOf(node, partition).Deleted.Clear();
         }
@@ -222,11 +234,20 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
         {
             var file = (FileNode)replica.Files[$"{SegmentNames.Of(written.BaseOffset)}.cleaned"];
             var cleaned = replica.Read(written.BaseOffset, file);
-            var problems = new CompactionIsExact(replica, cleaned).Problems();
+            var problems = new CompactionIsExact(replica, cleaned, PeersOf(replica)).Problems();
             replica.Past.RewrittenEnd = Offset.Max(replica.Past.RewrittenEnd, cleaned.End);
             replica.Check(CompactionIsExact.PromiseId, problems.FirstOrDefault());
         }
     }
+
+    /// <summary>Returns the other running replicas, unless an unclean election has let them differ.</summary>
+    private List<AuditedReplica> PeersOf(AuditedReplica replica) =>
+    [
+        .. _nodes[replica.Machine.Id.Value].AssignedTo(replica.Partition)
+            .Where(id => id != replica.Machine.Id.Value && !_unclean.Contains(replica.Partition.Name))
+            .Select(id => Find(new NodeId(id), replica.Partition.Name)).OfType<AuditedReplica>()
+            .Where(peer => peer.Partition.TopicId == replica.Partition.TopicId),
+    ];
 
     private ReplicaPast PastOf(NodeId node, TopicPartition partition) =>
         _pasts.GetValueOrDefault((node, partition)) ?? (_pasts[(node, partition)] = new ReplicaPast());

@@ -22,8 +22,7 @@ internal sealed class DeletedIsKept
         {
             return;
         }
-        var written = CheckpointLines.Durable(location.Disk, FileName, partition);
-        var start = Offset.Max(written, OldestSegment(location));
+        var start = DurableStart(location, partition);
         if (start < begin)
         {
             var words = $"{partition}: a deletion is not durable: a client was told that the log begins "
@@ -31,6 +30,10 @@ internal sealed class DeletedIsKept
             world.Fail(new BrokenPromise(DeletedStaysDeleted.PromiseId, words), broker);
         }
     }
+
+    /// <summary>Returns the log start offset that a power cut would leave.</summary>
+    public static Offset DurableStart(StoredLogLocation location, TopicPartition partition) =>
+        Offset.Max(CheckpointLines.Durable(location.Disk, FileName, partition), OldestSegment(location));
 
     private static Offset OldestSegment(StoredLogLocation location) => location.Directory.Durable.Keys
         .Select(static name => SegmentNames.Read(name, SegmentNames.Suffix))

@@ -30,13 +30,22 @@ public sealed class MovedIsWhole : IDiskWatcher
                 && other.Tree.FindDirectory(name) is { } left
                 && !world.Damage.Has(disk)
                 && !world.Damage.Has(other)
-                && Missing(left, moved) is { } problem)
+               
+                && (Missing(left, moved) ?? Undeleted(name, new(other, left), new(disk, moved)))
+                    is { } problem)
             {
                 var words = $"{name} was moved to {disk.Name}, and a power cut now would leave {problem}";
                 world.Fail(new BrokenPromise(PromiseId, words), disk.Node);
             }
         }
     }
+
+    private static string? Undeleted(string name, StoredLogLocation left, StoredLogLocation moved) =>
+        StoredLogLocation.PartitionOf(name) is { } partition
+        && DeletedIsKept.DurableStart(moved, partition) is var start
+        && start < DeletedIsKept.DurableStart(left, partition)
+            ? $"the deleted records from {start} on"
+            : null;
 
     /// <summary>
     /// Describes the first segment with fewer durable bytes in the copy than in the source, or returns null.

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Compression;
 using Testbed.Foundation;
+using Testbed.Sim.Faults;
 
 namespace Testbed.Sim.Plans;
 
@@ -13,6 +14,7 @@ internal static class ChurnDraw
     private const int Reconfigurer = 425;
     private const int Mover = 426;
     private const int Reassigner = 427;
+    private const int FirstFault = 4_200;
 
     public static Plan AddTo(Plan plan, Prng random) => plan.HasOnlyChurn ? plan
         : Add(plan, ReplicasMax(plan), plan.Clients.OfType<TransactionalPlan>().Any(), random);
@@ -27,11 +29,12 @@ internal static class ChurnDraw
         var nodes = plan.Nodes.Select(node => node with
         {
             Settings = SettingsDraw.Add(node.Settings, expiry, random)
-                .SetItems(BrokerSettings.OfTransactions(random)),
+                .SetItems(BrokerSettings.OfTransactions(random))
+                .SetItem("broker.session.timeout.ms", "1500"),
         });
         var bare = plan with { Nodes = [.. nodes], Topics = [], Clients = [] };
         bare = bare with { Faults = [.. plan.Faults.Where(it => it.Nodes.All(bare.MachineIds.Contains))] };
-        return Add(bare, ReplicasMax(plan), hasTransactions: true, random);
+        return Add(bare, ReplicasMax(plan), hasTransactions: random.Chance(2, 3), random);
     }
 
     private static int ReplicasMax(Plan plan) => plan.Topics.Max(static topic => topic.Replicas);
@@ -39,6 +42,15 @@ internal static class ChurnDraw
     private static Plan Add(Plan plan, int replicasMax, bool hasTransactions, Prng random)
     {
         var topic = Topic(plan, replicasMax, random);
+        var isUnclean = !hasTransactions && replicasMax > 1 && random.Chance(1, 2);
+        topic = !isUnclean ? topic : topic with
+        {
+            Replicas = 2,
+            LossyCrashesMax = null,
+            Configs = topic.Configs.SetItem("min.insync.replicas", "1").Add(TopicPlan.Unclean, "true"),
+        };
+        var faults = plan.Faults.Concat(replicasMax > 1 ? LeaderLosses(plan, isUnclean, random) : []);
+        plan = random.Chance(1, 3) ? PlanKnobs.Turn(plan, nameof(Knobs.IdleSegments), random) : plan;
         var churners = Enumerable.Range(FirstChurner, (int)random.Between(2, 3)).Select(id => new ChurnerPlan
         {
             Id = id,
@@ -55,7 +67,23 @@ internal static class ChurnDraw
         {
             Topics = [.. plan.Topics, topic],
             Clients = [.. plan.Clients, .. churners, .. Operators(plan, topic, random)],
+            Faults = [.. faults.OrderBy(static fault => fault.AtMs)],
         };
+    }
+
+    private static IEnumerable<Fault> LeaderLosses(Plan plan, bool isUnclean, Prng random)
+    {
+        var brokers = plan.Nodes.Where(static node => node.IsBroker).Select(static node => node.Id);
+        var draw = new FaultDraw(random, [.. brokers], [], [], lastingMsMax: 1);
+        var count = plan.Faults.Count == 0 && !plan.HasOnlyChurn ? 0 : (int)random.Between(1, 5);
+        return Enumerable.Range(FirstFault, count).Select(id =>
+        {
+            var atMs = random.Below(plan.DurationMs);
+            var loss = LeaderAhead.Draw(draw) with { Id = id, Topic = Name, AtMs = atMs };
+            return isUnclean && random.Chance(1, 2)
+                ? loss with { LagMs = random.Between(500, 4_000), Writes = 1, ForMs = 3_000 }
+                : loss;
+        });
     }
 
     private static TopicPlan Topic(Plan plan, int replicasMax, Prng random)
@@ -64,8 +92,17 @@ internal static class ChurnDraw
         var always = settings.Where(static setting => setting.Name
             is "cleanup.policy" or "segment.bytes" or "delete.retention.ms" or "min.cleanable.dirty.ratio");
         var topic = TopicDraw.Lasting(plan.Seed, Name, replicasMax);
+        if (plan.HasOnlyChurn && random.Chance(1, 3))
+        {
+            topic = topic with
+            {
+                Configs = topic.Configs.SetItem("durability", "replicated"),
+                LossyCrashesMax = topic.LossyCrashesMax ?? 0,
+            };
+        }
         topic = topic with
         {
+            Replicas = int.Max(topic.Replicas, int.Min(2, replicasMax)),
             Partitions = (int)random.Between(1, 2),
             Configs = SettingsDraw.Add(topic.Configs.Remove("retention.ms"), always, random),
         };

@@ -86,9 +86,8 @@ internal static class SettingRanges
         "segment.index.bytes" => new(24, 240),
         "compression.zstd.level" => new(-5, 6),
         "compression.lz4.level" => new(1, 9),
-        "log.cleaner.io.max.bytes.per.second" => new(20_000, 1_000_000),
-        _ when name.EndsWith(".rate", StringComparison.Ordinal)
-            || name.EndsWith(".per.second", StringComparison.Ordinal) => new(100_000, 1_000_000),
+        _ when name.EndsWith(".io.max.bytes.per.second", StringComparison.Ordinal) => new(5_000, 200_000),
+        _ when name.EndsWith(".rate", StringComparison.Ordinal) => new(100_000, 1_000_000),
         _ when name.Contains(".backoff.", StringComparison.Ordinal) => new(5, 200),
         _ when name.EndsWith(".interval.ms", StringComparison.Ordinal) => new(100, 4_000),
         _ when name.EndsWith(".num.partitions", StringComparison.Ordinal) => new(1, 3),
