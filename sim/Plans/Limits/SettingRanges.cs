@@ -29,7 +29,7 @@ internal static class SettingRanges
         "durability", "min.insync.replicas", "unclean.", "offsets.topic.replication.factor",
         "transaction.state.log.min.isr", "transaction.state.log.replication.factor",
         "transaction.partition.verification.enable",
-        // The workloads that expect their errors choose them.
+        // They make brokers refuse or drop clients, so only a workload that expects that may set them.
         "ssl.", "sasl.", "security.", "delegation.", "quota.", "controller.quota.", "connection",
         "max.connection", "group.", "offset.metadata.", "offsets.retention.", "transaction.max.timeout.ms",
         "transactional.id.", "auto.create.", "delete.topic.", "num.partitions", "default.replication.factor",
