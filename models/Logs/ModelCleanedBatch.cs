@@ -43,7 +43,7 @@ internal static class ModelCleanedBatch
     }
 
     /// <summary>
-    /// Returns the expected delete horizon. It is set once, when compaction first maps a tombstone, or finds a
+    /// Returns the expected delete horizon. It is set when compaction first maps a tombstone, or finds a
     /// marker whose transaction has no batches left.
     /// </summary>
     private static long? HorizonOf(

@@ -136,7 +136,7 @@ public sealed class OracleSet
     /// <summary>Null unless the plan has security.</summary>
     internal AccessOracles? Access { get; set; }
 
-    /// <summary>Null unless the simulation runs a plan with clients.</summary>
+    /// <summary>Null unless the plan is strict or has churners.</summary>
     internal LogAudit? Audit { get; set; }
 
     internal QuorumSteps Quorum { get; }

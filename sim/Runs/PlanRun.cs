@@ -50,7 +50,8 @@ public sealed class PlanRun : IPlanRun
         });
         _oracles = OracleSet.AddTo(World, plan.IsSynced, plan.FirstVoters, plan.UnsyncedLimit);
         _oracles.Access = plan.Security is null ? null : new AccessOracles(World, plan);
-        _oracles.Audit = plan.Scenario is null ? LogAudit.AddTo(World, plan) : null;
+        _oracles.Audit =
+            plan.IsStrict || plan.Topics.Any(plan.IsChurned) ? LogAudit.AddTo(World, plan) : null;
         CoordinatorModels.AddTo(World, plan);
         _cluster = new Cluster(World, plan, _oracles);
         World.Trace.Strict = plan.IsStrict ? new StrictOracles(_cluster) : null;
