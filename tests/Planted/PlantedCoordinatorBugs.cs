@@ -20,6 +20,11 @@ internal static class PlantedCoordinatorBugs
             new("engine/Node/Groups/Classic/Rebalance.cs", "_syncBy = host.Now.PlusMs(LongestMs());", ""),
         ]),
 
+        // A rejected JoinGroup converts an empty consumer group, which delays the expiry of its offsets.
+        new("rejected-join-converts-a-group", ["G12"], [
+            new("engine/Node/Groups/Classic/ClassicRequests.cs", " or ConsumerMembers { IsEmpty: true }", ""),
+        ]),
+
         // A producer that asks to commit an aborted transaction is told that it has committed.
         new("other-outcome-confirmed", ["T12"], [
             new("engine/Node/Transactions/TransactionRules.cs", " && entry.IsCommit == isCommit", ""),

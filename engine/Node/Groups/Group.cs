@@ -14,6 +14,9 @@ public sealed class Group(string id, IGroupMembers members, IGroupHost host)
 
     public GroupOffsets Offsets { get; } = new();
 
+    /// <summary>When the group's timer fires next.</summary>
+    internal Instant WokenBy => _wokenBy;
+
     /// <summary>Whether the group has no records, because none was written or all were deleted.</summary>
     public bool IsVoid => Members.IsVoid && Offsets.Count == 0;
 

@@ -3,34 +3,39 @@ using System.Collections.Immutable;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// The regular expressions that careless clients send, with their matches. They match only the names
-/// "churn-0" and "churn-1", so the models need no regular expressions of their own.
+/// The regular expressions that careless clients send, with their matches among <see cref="Names"/>. The
+/// models therefore need no regular expressions of their own.
 /// </summary>
 internal static class SamplePatterns
 {
-    public static ImmutableArray<string> Names { get; } = ["churn-0", "churn-1"];
+    public static ImmutableArray<string> Names { get; } = ["chaff-0", "chaff-1"];
 
     public static ImmutableArray<string> Invalid { get; } =
     [
-        "churn-(", "churn-)", "churn-[0", "*churn", "churn**", "churn-[1-0]", @"churn\", @"(c)hurn\1",
-        "churn{2,1}", "churn{1001}", "(?=churn)", "(?P<>churn)", "[[:churn:]]", @"\p{Churn}", @"\xZZ",
-        "(c{1000}){1000}",
+        "chaff-(", "chaff-)", "chaff-[0", "*chaff", "chaff**", "chaff-[1-0]", @"chaff\", @"(c)haff\1",
+        "chaff{2,1}", "chaff{1001}", "(?=chaff)", "(?P<>chaff)", "[[:chaff:]]", @"\p{Chaff}", @"\xZZ",
+        "(c{1000}){1000}", "chaff{1,1001}", "(?<=c)haff", "(?<!c)haff", "(?P<chaff", @"\p{L", @"[\y]",
+        @"[\y-z]", "(?--i)chaff", new string('(', 201) + new string(')', 201),
     ];
 
     private static ImmutableArray<string> OfBoth { get; } =
     [
-        "churn.*", @"churn-\d", "churn-(0|1)", "(?i)CHURN-[0-9]+", @"^churn\b.+?$", @"\Achurn\W\w{1,}\z",
-        "ch[[:lower:]]{2,4}-[[:^alpha:]]", @"(?P<name>chur)\pL\PL\p{Nd}", @"(?s:churn\-)[\d\s]x?",
+        "chaff.*", @"chaff-\d", "chaff-(0|1)", "(?i)CHAFF-[0-9]+", @"^chaff\b.+?$", @"\Achaff\W\w{1,}\z",
+        "ch[[:lower:]]{2,4}-[[:^alpha:]]", @"(?P<name>chaf)\pL\PL\p{Nd}", @"(?s:chaff\-)[\d\s]x?",
+        "[[:xdigit:]]h[[:alnum:]][[:word:]][[:ascii:]][[:punct:]][[:digit:]]", @"chaff[\x2c-\55](?mU).",
+        "cha[[:graph:]][[:print:]]-[^[:blank:][:cntrl:][:space:][:upper:]]", @"chaff-[^\a\f\r\t\v]",
+        @"ch\p{Latin}\p{Ll}\p{Any}\p{Pd}\pN", @"cha\p{^Lu}f\pP[^\p{Pc}\pS\pZ\p{Zs}]",
+        @"ch[\D][\S][\w][\W][\PL]",
     ];
 
     private static ImmutableArray<string> OfFirst { get; } =
-        ["churn-0", "churn-[^1-9]", @"\Qchurn-\E\x30", @"(?:churn){1}-\060|", @"c\Bhurn[-_]\x{30}\n*"];
+        ["chaff-0", "chaff-[^1-9]", @"\Qchaff-\E\x30", @"(?:chaff){1}-\060|", @"c\Bhaff[-_]\x{30}\n*"];
 
     private static ImmutableArray<string> OfSecond { get; } =
-        [".*urn-1", "(?i:[C]HURN)-0*1", @"churn\D[]1]", @"(?<name>churn)\S0{0}1"];
+        [".*aff-1", "(?i:[C]HAFF)-0*1", @"chaff\D[]1]", @"(?<name>chaff)\S0{0}1", @"\Qchaff-1"];
 
     private static ImmutableArray<string> OfNone { get; } =
-        ["churn", "urn-.", "CHURN-.", "(?i)c(?-i)HURN-.", @"churn-\d{2}", @"chur\bn-.", "churn-{,}."];
+        ["chaff", "aff-.", "CHAFF-.", "(?i)c(?-i)HAFF-.", @"chaff-\d{2}", @"chaf\bf-.", "chaff-{,}."];
 
     public static ImmutableArray<string> Valid { get; } = [.. OfBoth, .. OfFirst, .. OfSecond, .. OfNone];
 

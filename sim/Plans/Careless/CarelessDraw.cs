@@ -47,7 +47,7 @@ internal static class CarelessDraw
             NewProtocolPercent = percent,
             TakesBreaks = takeBreaks,
         });
-        plan = random.Chance(1, 3) ? WithLimits(plan, random) : plan;
+        plan = random.Chance(1, 2) ? WithLimits(plan, random) : plan;
         return Add(plan, random, [.. members], GroupCoordinator.Topic, GroupSettings);
     }
 
@@ -109,11 +109,12 @@ internal static class CarelessDraw
         new("group.min.session.timeout.ms", $"{CarelessClassicMember.SessionMsMin}"),
         new("group.initial.rebalance.delay.ms", $"{random.Below(2) * random.Below(400)}"),
         new("group.consumer.assignment.interval.ms", $"{random.Below(2) * random.Below(1_000)}"),
+        new("offsets.retention.check.interval.ms", $"{random.Between(100, 1_000)}"),
         new("group.consumer.assignors", random.Chance(1, 4) ? "range,uniform" : "uniform,range"),
     ];
 
     /// <summary>
-    /// Each broker gets its own limits, so a coordinator may load a group that exceeds them. A plan with
+    /// The limits differ between brokers and restarts, so a loaded group may exceed them. A plan with
     /// ordinary members gets none, because these members must be able to join.
     /// </summary>
     private static Plan WithLimits(Plan plan, Prng random)
@@ -122,20 +123,30 @@ internal static class CarelessDraw
         {
             return plan;
         }
-        string[] policies = ["bidirectional", "upgrade", "downgrade", "disabled"];
+        var broker = plan.Nodes.First(static node => node.IsBroker).Id;
+        Fault change = new SettingsChange(broker, Limits(random), StopMs: 200, DownMs: 1)
+        {
+            Id = FirstFault,
+            AtMs = random.Below(plan.DurationMs),
+        };
         return plan with
         {
-            Nodes =
-            [
-                .. plan.Nodes.Select(node => node with
-                {
-                    Settings = node.Settings
-                        .SetItem("group.max.size", $"{random.Between(1, 4)}")
-                        .SetItem("group.consumer.max.size", $"{random.Between(1, 4)}")
-                        .SetItem("group.consumer.migration.policy", policies[random.Below(policies.Length)]),
-                }),
-            ],
+            Nodes = [.. plan.Nodes.Select(it => it with { Settings = it.Settings.SetItems(Limits(random)) })],
+            Faults = [.. plan.Faults.Append(change).OrderBy(static fault => fault.AtMs)],
         };
+    }
+
+    private static ImmutableSortedDictionary<string, string> Limits(Prng random)
+    {
+        string[] policies = ["bidirectional", "upgrade", "downgrade", "disabled"];
+        var protocols = random.Chance(1, 10) ? "classic" : "classic,consumer";
+        return ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal)
+            .Add("group.max.size", $"{random.Between(1, 4)}")
+            .Add("group.consumer.max.size", $"{random.Between(1, 4)}")
+            .Add("group.consumer.migration.policy", policies[random.Below(policies.Length)])
+            .Add("group.coordinator.rebalance.protocols", protocols)
+            .Add("group.max.session.timeout.ms", $"{random.Between(1_800, 2_200)}")
+            .Add("offset.metadata.max.bytes", $"{random.Between(2, 4)}");
     }
 
     /// <summary>A reassignment moves a coordinator. A mover replaces the log that it writes.</summary>

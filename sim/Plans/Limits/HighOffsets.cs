@@ -26,5 +26,6 @@ internal static class HighOffsets
     private static bool Fits(Plan plan, TopicPlan topic) => plan.IsChurned(topic) || (!topic.IsCompacted
         && plan.Clients.All(client => client.Topic != topic.Name || client
             is (ProducerPlan and not TopicLifePlan) or ConsumerPlan or GroupMemberPlan or DeleterPlan
-            or OperatorPlan or TransactionalPlan or CommittedReaderPlan or StaleLeaderPlan or StrangerPlan));
+            or OperatorPlan or TransactionalPlan or CommittedReaderPlan or StaleLeaderPlan or StrangerPlan
+            or CarelessPlan));
 }

@@ -16,6 +16,7 @@ internal sealed class CarelessAdmin(CarelessClient client)
     private const long TopicPauseMsMax = 2_500;
 
     private readonly Admin _admin = new(client.Context.Cluster);
+    private readonly InvalidRequests _invalid = new(client);
 
     public async EngineTask Run()
     {
@@ -23,7 +24,7 @@ internal sealed class CarelessAdmin(CarelessClient client)
         while (client.IsWorkTime)
         {
             await client.OneOf<Func<EngineTask>>(
-                Commit, Commit, Fetch, Fetch, Describe, List, Change, Change)();
+                Commit, Commit, Fetch, Fetch, Describe, List, Change, Change, _invalid.Send)();
             await client.Pause();
         }
         await changing;
@@ -93,15 +94,30 @@ internal sealed class CarelessAdmin(CarelessClient client)
 
     private async EngineTask DeleteOffsets()
     {
-        var topics = client.Topics.Partitions().ConvertAll(static one =>
+        var partitions =
+            client.Random.Chance(1, 3) ? client.Topics.AllPartitions : client.Topics.Partitions();
+        var topics = partitions.ConvertAll(static one =>
             new OffsetDeleteRequestTopic { Name = one.Topic, Partitions =
                 [new() { PartitionIndex = one.Partition }] });
         await client.Groups.Ask<OffsetDeleteResponse>(
             new OffsetDeleteRequest { GroupId = client.Plan.Group, Topics = topics }, version: 0);
     }
 
-    private async EngineTask DeleteGroup() => await client.Groups.Ask<DeleteGroupsResponse>(
-        new DeleteGroupsRequest { GroupsNames = client.Offsets.GroupIds() }, client.Version(0, 2));
+    /// <summary>Afterwards poses as a member that has missed the deletion.</summary>
+    private async EngineTask DeleteGroup()
+    {
+        var request = new DeleteGroupsRequest { GroupsNames = client.Offsets.GroupIds() };
+        var told = await client.Groups.Ask<DeleteGroupsResponse>(request, client.Version(0, 2));
+        if (told?.Results[^1].ErrorCode == ErrorCode.None)
+        {
+            var (group, former) = (client.Plan.Group, client.AnyMember());
+            var beat = new HeartbeatRequest { GroupId = group, MemberId = former.Id };
+            var sync = new SyncGroupRequest { GroupId = group, MemberId = former.Id };
+            await client.Groups.Ask<HeartbeatResponse>(beat, version: 0);
+            await client.Groups.Ask<SyncGroupResponse>(sync, version: 0);
+            await client.Offsets.Commit(former, client.Topics.Partitions(), oldestVersion: 7);
+        }
+    }
 
     private EngineTask RemoveMembers() =>
         Remove(client, [client.AnyMember() with { Id = "" }, client.AnyMember()]);

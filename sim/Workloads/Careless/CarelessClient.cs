@@ -86,9 +86,9 @@ internal sealed class CarelessClient(
         identities.Add(identity);
     }
 
-    /// <summary>Returns the identity of a present or former member.</summary>
-    public CarelessIdentity AnyMember() => identities.Count == 0
-        ? new CarelessIdentity("nobody", null, 1)
+    /// <summary>Returns the identity of a present or former member, or one that is made up.</summary>
+    public CarelessIdentity AnyMember() => identities.Count == 0 || Slips()
+        ? new CarelessIdentity(OneOf("", "nobody"), OneOf(null, "no-instance"), OneOf(-1, 0, 1))
         : identities[^(1 + Random.Below(Math.Min(identities.Count, RecentIdentities)))];
 
     private async EngineTask RunMember(CarelessMemberPlan member)

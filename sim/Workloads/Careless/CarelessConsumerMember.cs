@@ -101,6 +101,7 @@ internal sealed class CarelessConsumerMember(CarelessClient client, string? inst
                 () => request.RebalanceTimeoutMs = client.OneOf(-2, -1),
                 () => request.SubscribedTopicNames = null,
                 () => request.TopicPartitions = null,
+                () => request.RackId = "",
                 () => request.SubscribedTopicRegex =
                     _version == 0 ? null : client.OneOf<string>(SamplePatterns.Invalid))();
         }

@@ -25,6 +25,10 @@ internal sealed class CarelessTopics(CarelessClient client, int replicas)
 
     public MetadataImage Image => client.Context.Expected.Oracles.NewestMetadata;
 
+    public List<TopicPartition> AllPartitions =>
+        [.. Subscribable.SelectMany(
+            _ => Enumerable.Range(0, PartitionsMax), (it, i) => new TopicPartition(it, i))];
+
     private List<string> Subscribable => [client.Plan.Topic, .. SamplePatterns.Names];
 
     /// <summary>Returns a subscription, in any order.</summary>

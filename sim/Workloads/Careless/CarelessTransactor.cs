@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -33,6 +34,12 @@ internal sealed class CarelessTransactor
         _link = new CarelessLink(client, CoordinatorLink.Transaction, _id);
         _writes = new CarelessWrites(client, _link, _id);
     }
+
+    private static ImmutableArray<string> States { get; } =
+    [
+        "Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort", "Dead",
+        "PrepareEpochFence", "Unknown",
+    ];
 
     public async EngineTask Run()
     {
@@ -138,8 +145,13 @@ internal sealed class CarelessTransactor
         }
         if (!_isVersion2)
         {
-            var added = _client.Slips(rarity: 4) ? [new(GroupCoordinator.Topic, 0)] : partitions;
+            var internalTopic = _client.OneOf(GroupCoordinator.Topic, TransactionCoordinator.Topic);
+            var added = _client.Slips(rarity: 4) ? [new(internalTopic, 0)] : partitions;
             await Retry(() => AddPartitions(added.FindAll(_ => !_client.Slips())));
+        }
+        else if (_client.Slips())
+        {
+            await _writes.Overtake(_producer, partitions[^1]);
         }
         return await Retry(() => _writes.Produce(_producer, _isVersion2, partitions));
     }
@@ -193,7 +205,7 @@ internal sealed class CarelessTransactor
         var patterns = _client.Slips() ? SamplePatterns.Invalid : SamplePatterns.Valid;
         var list = new ListTransactionsRequest
         {
-            StateFilters = _client.OneOf<List<string>>([], [], ["Ongoing"], ["CompleteCommit", "Unknown"]),
+            StateFilters = [.. States.Where(_ => _client.Random.Chance(version, 3))],
             ProducerIdFilters = _client.Random.Chance(1, 3) ? [_producer.Id.Value] : [],
             DurationFilter = version < 1 ? -1 : _client.OneOf(-1, _client.Random.Below(500)),
             TransactionalIdPattern =

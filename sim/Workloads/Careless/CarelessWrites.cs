@@ -38,6 +38,22 @@ internal sealed class CarelessWrites(CarelessClient client, CarelessLink link, s
         return errors[0];
     }
 
+    /// <summary>
+    /// Sends a batch whose predecessors were lost. With transaction version 2, even a partition that does not
+    /// know the producer must refuse it.
+    /// </summary>
+    public async EngineTask Overtake(ProducerStamp producer, TopicPartition at)
+    {
+        var request = RequestFor(producer, [at], skipped: 100);
+        var outcome = await link.Send<ProduceResponse>(() => LeaderOf(at), request, client.Version(12, 13));
+        if (outcome.Response?.Responses[0].PartitionResponses[0].ErrorCode == ErrorCode.None
+            && !client.Context.Expected.IsDamaged)
+        {
+            client.Context.Check(
+                new BrokenPromise("T1", $"{at} accepts a gap in the sequence of {producer}"));
+        }
+    }
+
     public async EngineTask<ErrorCode?> CommitOffsets(ProducerStamp producer, bool isVersion2)
     {
         var version = isVersion2 ? client.Version(5, 6) : client.Version(0, 4);
@@ -69,19 +85,7 @@ internal sealed class CarelessWrites(CarelessClient client, CarelessLink link, s
     private async EngineTask<ErrorCode?> Send(
         ProducerStamp producer, bool isVersion2, List<TopicPartition> led)
     {
-        var request = new ProduceRequest
-        {
-            TransactionalId = id,
-            Acks = -1,
-            TimeoutMs = TimeoutMs,
-            TopicData = TopicLists.Group(led, (topic, indexes) => new ProduceRequestTopicProduceData
-            {
-                Name = topic,
-                TopicId = client.Topics.IdOf(topic),
-                PartitionData =
-                    indexes.ConvertAll(index => BatchFor(producer, new TopicPartition(topic, index))),
-            }),
-        };
+        var request = RequestFor(producer, led, skipped: 0);
         var (before, version) = (Committed, isVersion2 ? client.Version(12, 13) : client.Version(3, 11));
         var leader = LeaderOf(led[0]);
         var outcome = await link.Send<ProduceResponse>(() => LeaderOf(led[0]), request, version);
@@ -141,14 +145,28 @@ internal sealed class CarelessWrites(CarelessClient client, CarelessLink link, s
     private NodeId LeaderOf(TopicPartition at) =>
         client.Topics.Image.Topic(at.Topic)?.Partitions[at.Partition].Leader ?? NodeId.None;
 
-    private ProduceRequestPartitionProduceData BatchFor(ProducerStamp producer, TopicPartition partition)
+    private ProduceRequest RequestFor(ProducerStamp producer, List<TopicPartition> led, int skipped) => new()
+    {
+        TransactionalId = id,
+        Acks = -1,
+        TimeoutMs = TimeoutMs,
+        TopicData = TopicLists.Group(led, (topic, indexes) => new ProduceRequestTopicProduceData
+        {
+            Name = topic,
+            TopicId = client.Topics.IdOf(topic),
+            PartitionData = indexes.ConvertAll(index => BatchFor(producer, new(topic, index), skipped)),
+        }),
+    };
+
+    private ProduceRequestPartitionProduceData BatchFor(
+        ProducerStamp producer, TopicPartition partition, int skipped)
     {
         var builder = new RecordBatchBuilder(client.Context.Shard.Buffers);
         builder.Begin(new RecordBatchOptions
         {
             ProducerId = producer.Id.Value,
             ProducerEpoch = producer.Epoch,
-            BaseSequence = _sequences.GetValueOrDefault((producer, partition)),
+            BaseSequence = _sequences.GetValueOrDefault((producer, partition)) + skipped,
             IsTransactional = true,
         });
         byte[] key = [(byte)client.Random.Below(4)];

@@ -97,14 +97,9 @@ public sealed class ClassicMembers : IGroupMembers
         {
             error = ErrorCode.InconsistentGroupProtocol;
         }
-        if (error == ErrorCode.None)
+        if (error == ErrorCode.None && Group.State == ClassicState.PreparingRebalance)
         {
-            error = Group.State switch
-            {
-                ClassicState.Empty => ErrorCode.UnknownMemberId,
-                ClassicState.PreparingRebalance => ErrorCode.RebalanceInProgress,
-                _ => ErrorCode.None,
-            };
+            error = ErrorCode.RebalanceInProgress;
         }
         if (error != ErrorCode.None)
         {

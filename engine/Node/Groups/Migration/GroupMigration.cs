@@ -77,8 +77,7 @@ public sealed class GroupMigration(GroupCoordinatorConfig terms, IGroupHost host
 
     /// <summary>
     /// Called after a group has changed. Converts a consumer group to a classic group if only classic members
-    /// are left and group.consumer.migration.policy allows it. A consumer group without any records is always
-    /// converted.
+    /// are left and group.consumer.migration.policy allows it.
     /// </summary>
     public void Settle(Group group)
     {
@@ -86,11 +85,7 @@ public sealed class GroupMigration(GroupCoordinatorConfig terms, IGroupHost host
         {
             return;
         }
-        if (consumers.IsVoid)
-        {
-            group.Members = new ClassicMembers(new ClassicGroup(group.Id), terms, host);
-        }
-        else if (terms.CanDowngrade
+        if (terms.CanDowngrade
             && !consumers.IsEmpty
             && consumers.Group.Members.All(static member => member.Classic is not null))
         {

@@ -71,7 +71,9 @@ internal sealed class GroupModel
     public void OnRequest(ExpectedReply reply)
     {
         Term.Step = reply.Name;
-        _group.Require(!_isBlocked || !reply.Call.Writes, "the group changes before its timeouts restart");
+        var isRefused = reply.Response is { } told && reply.Call.ErrorOf(told) != ErrorCode.None;
+        _group.Require(!_isBlocked || !reply.Call.Writes
+            || isRefused, "the group changes before its timeouts restart");
         CheckTimers();
         Take(ModelGroup.Contract, () => reply.Call.Apply(this, reply), reply);
     }
@@ -170,6 +172,7 @@ internal sealed class GroupModel
 
         // A coordinator with another policy may have left only classic members in a consumer group.
         var mayStay = _migration.CanDowngrade && Live?.Members is ConsumerMembers;
+        var epoch = _group.Epoch;
         step();
         if (_migration.CanDowngrade && !mayStay)
         {
@@ -181,18 +184,20 @@ internal sealed class GroupModel
         Term.SameItems(promise, "the pending offsets", _group.Unstable, Host.Groups.Pending.Of(Id));
         if (!_isBlocked)
         {
-            CheckDeadline(Live?.Members.NextDeadline ?? Instant.Never);
+            CheckDeadline(Live?.Members.NextDeadline ?? Instant.Never, hasNewEpoch: _group.Epoch != epoch);
         }
     }
 
     /// <summary>Finds a wrong timeout at once, because in a busy group most timeouts never end.</summary>
-    private void CheckDeadline(Instant planned)
+    private void CheckDeadline(Instant planned, bool hasNewEpoch)
     {
         var isAssigning = _group.IsConsumer && _group.AssignmentEpoch < _group.Epoch;
         var mayBeEarlier = isAssigning || _group.Members.Exists(static one => one.Deadline == Instant.Never);
         var due = Instant.Min(NextDeadline, mayBeEarlier ? planned : Instant.Never);
         due = isAssigning ? Instant.Min(due, Term.Now.PlusMs(_group.Config("assignment.interval.ms"))) : due;
         Term.Same(ModelGroup.Timing, "the next deadline", due, planned);
+        var isArmed = (Live?.WokenBy ?? Instant.Never) <= (hasNewEpoch ? due : NextDeadline);
+        Term.Require(ModelGroup.Timing, isArmed, "no timer is set for the next deadline");
     }
 
     private void Apply(GroupCause cause)

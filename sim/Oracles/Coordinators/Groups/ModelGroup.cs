@@ -56,7 +56,8 @@ internal sealed class ModelGroup(string id, CoordinatorTerm term)
     public bool AllowsConsumers => term.Image.FeatureLevel("group.version") > 0
         && term.Node.Values.InForce.List("group.coordinator.rebalance.protocols").Contains(Consumer);
 
-    public bool Exists => IsConsumer || Epoch > 0 || Members.Count + Invited.Count + Offsets.Count > 0;
+    public bool Exists =>
+        IsConsumer || Epoch > 0 || Phase != ClassicState.Empty || Invited.Count + Offsets.Count > 0;
 
     public string StateName =>
         !IsConsumer ? $"{Phase}"

@@ -28,8 +28,9 @@ internal sealed class TargetContract(ModelGroup group)
     private bool HasAuthorizer => group.Term.Node.Security.Authorizer is not null;
 
     /// <summary>With an authorizer, a new coordinator extends a pattern only after a heartbeat.</summary>
-    public IEnumerable<string> TopicsOf(ModelMember member) => member.Topics.Union(
-        HasAuthorizer ? Live.MatchesOf(member.Profile.Pattern) ?? [] : MatchesOf(member));
+    public IEnumerable<string> TopicsOf(ModelMember member) => member.Profile.Pattern is { Length: > 0 } it
+        ? member.Topics.Union(HasAuthorizer ? Live.MatchesOf(it) ?? [] : MatchesOf(member))
+        : member.Topics;
 
     /// <summary>Call when the group has become a consumer group.</summary>
     public void Begin() => (_subscribed, _isUpgrading) = (Subscribed(), true);
@@ -109,10 +110,12 @@ internal sealed class TargetContract(ModelGroup group)
         && ageMs < group.Config("assignment.interval.ms")
         && group.Members.Exists(static one => one.Target.Count > 0);
 
-    private IEnumerable<string> MatchesOf(ModelMember member) => SamplePatterns.Names.Where(name =>
-        member.Profile.Pattern is { Length: > 0 } pattern
-        && SamplePatterns.IsMatch(pattern, name)
-        && group.Term.Image.Topic(name) is not null);
+    /// <summary>For the topics of other workloads, the model adopts the coordinator's matches.</summary>
+    private IEnumerable<string> MatchesOf(ModelMember member) => SamplePatterns.Names
+        .Where(name => SamplePatterns.IsMatch(member.Profile.Pattern, name))
+        .Union(Live.MatchesOf(member.Profile.Pattern)?.Except(SamplePatterns.Names) ?? [])
+        .Where(name => group.Term.Image.Topic(name) is not null)
+        .Order(StringComparer.Ordinal);
 
     private List<TopicIdPartition> Subscribed() =>
         [.. group.PartitionsOf(group.Members.SelectMany(TopicsOf).Distinct()).Order()];

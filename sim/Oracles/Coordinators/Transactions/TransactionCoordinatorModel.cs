@@ -44,6 +44,7 @@ internal sealed class TransactionCoordinatorModel(SimShard shard, IReadOnlyList<
                 }
             }
             if (request is ListTransactionsRequest list
+                && (list.TransactionalIdPattern is null || SamplePatterns.Names.Contains(id))
                 && exchange.Access.Covers(AclResource.TransactionalId, id))
             {
                 _open.Add((exchange, Listing(list, id, model)));

@@ -124,6 +124,7 @@ internal sealed class TransactionalIdModel
 
     public void OnCleanup(bool isOfTimeouts)
     {
+        Term.Require(Timing, !Term.IsOver, "a former coordinator keeps its timers");
         (isOfTimeouts ? ref _timeoutsChecked : ref _expiryChecked) = Term.Now;
         var isLate = isOfTimeouts
             ? Entry?.Status == TransactionStatus.Ongoing && _dueLatest <= Term.Now && !NeedsId
