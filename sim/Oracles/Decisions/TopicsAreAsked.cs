@@ -17,7 +17,7 @@ internal sealed class TopicsAreAsked(World world, Disturbances disturbances)
 
     private const long LimitMs = 2_000;
 
-    private readonly HashSet<string?> _allowed = [];
+    private readonly HashSet<(string? Name, int Partitions, int Replicas)> _allowed = [];
     private readonly Dictionary<string, Instant> _triedAt = [];
     private readonly Queue<(string Topic, ServedCall Call)> _due = [];
 
@@ -25,11 +25,11 @@ internal sealed class TopicsAreAsked(World world, Disturbances disturbances)
     {
         if (call.Request is CreateTopicsRequest creation)
         {
-            _allowed.UnionWith(creation.Topics.Select(static topic => topic.Name));
+            _allowed.UnionWith(creation.Topics.Select(ShapeOf));
         }
         else if (call.Request is MetadataRequest { Topics: { } topics } && MayCreate(call))
         {
-            _allowed.UnionWith(topics.Select(static topic => topic.Name));
+            _allowed.UnionWith(topics.Select(static topic => (topic.Name, -1, -1)));
         }
     }
 
@@ -48,12 +48,13 @@ internal sealed class TopicsAreAsked(World world, Disturbances disturbances)
         {
             return;
         }
-        foreach (var name in request.Topics.Select(static topic => topic.Name))
+        foreach (var topic in request.Topics)
         {
-            _triedAt[name] = world.Now;
-            if (!_allowed.Contains(name))
+            _triedAt[topic.Name] = world.Now;
+            if (!_allowed.Contains(ShapeOf(topic)))
             {
-                world.Fail(new BrokenPromise(PromiseId, $"no client has asked to create {name}"), node);
+                var words = $"no client has asked to create {topic.Name} with these partitions and replicas";
+                world.Fail(new BrokenPromise(PromiseId, words), node);
             }
         }
     }
@@ -72,6 +73,9 @@ internal sealed class TopicsAreAsked(World world, Disturbances disturbances)
             }
         }
     }
+
+    private static (string?, int, int) ShapeOf(CreateTopicsRequestCreatableTopic topic) =>
+        (topic.Name, topic.NumPartitions, topic.ReplicationFactor);
 
     private static bool MayCreate(ServedCall call) =>
         call.Request is MetadataRequest { AllowAutoTopicCreation: true }

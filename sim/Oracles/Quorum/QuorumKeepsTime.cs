@@ -23,12 +23,18 @@ internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances
     private const long SlackMs = 300;
 
     private readonly Dictionary<NodeId, Instant> _roleSince = [];
+    private readonly Dictionary<NodeId, (LeaderEpoch Epoch, int Incarnation)> _leaders = [];
     private readonly Dictionary<(NodeId Leader, NodeId Voter), Instant> _fetchedAt = [];
 
     AppendEvents IOracle.Reads => AppendEvents.None;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
+        if (happened is QuorumRoleChanged change && !world.Damage.IsAny)
+        {
+            CheckResignation(cluster.Machine(node.Value), change);
+        }
+
         // Installing a snapshot truncates the log, and starts the follower's timeout anew.
         if (happened is QuorumRoleChanged or QuorumStateRead or QuorumStateSaved
             or LogTruncated { Partition.Topic: MetadataQuorum.Topic })
@@ -39,7 +45,13 @@ internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances
 
     public void OnRequest(ServedCall call)
     {
-        if (call is { Api: ApiKey.Fetch or ApiKey.FetchSnapshot, Exchange.Policy.IsOfController: true })
+        var epoch = call.Request switch
+        {
+            FetchRequest { Topics: [{ Partitions: [var part] }] } => part.CurrentLeaderEpoch,
+            FetchSnapshotRequest { Topics: [{ Partitions: [var part] }] } => part.CurrentLeaderEpoch,
+            _ => -1,
+        };
+        if (call.Exchange.Policy.IsOfController && epoch >= _leaders.GetValueOrDefault(call.Node).Epoch.Value)
         {
             _fetchedAt[(call.Node, call.Sender)] = call.BeganAt;
         }
@@ -67,13 +79,32 @@ internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances
             var leader = machine.Running!.Quorum!.Leader;
             var heardAt =
                 leader == id ? MajorityFetchedAt(machine) : cluster.World.Network.ReachedAt(id, leader);
-            var limitMs = machine.Setting("controller.quorum.fetch.timeout.ms", 2_000) * 3 / 2 + SlackMs;
+            var limitMs = TimeoutMs(machine) * 3 / 2 + SlackMs;
             if (now.MsSince(Instant.Max(heardAt, _roleSince[id])) > limitMs && !IsChangingRole(machine))
             {
                 Fail(id, $"the node counts on leader {leader}, without contact since {heardAt}");
             }
         }
     }
+
+    private void CheckResignation(BrokerMachine machine, QuorumRoleChanged change)
+    {
+        var (id, now) = (machine.Node.Id, cluster.World.Now);
+        if (change.Role == RaftRole.Leader)
+        {
+            _leaders[id] = (change.Epoch, machine.Node.Incarnation);
+        }
+        else if (_leaders.Remove(id, out var led) && led == (change.Epoch, machine.Node.Incarnation)
+            && !machine.IsStopping && cluster.Oracles.Quorum.Model.VotersOf(id).Contains(id)
+            && MajorityFetchedAt(machine).PlusMs(TimeoutMs(machine)) > now
+            && disturbances.IsTimely && !disturbances.WasTroubled(id, now))
+        {
+            Fail(id, "the leader resigns, although a majority fetches from it");
+        }
+    }
+
+    private static long TimeoutMs(BrokerMachine machine) =>
+        machine.Setting("controller.quorum.fetch.timeout.ms", 2_000);
 
     private static bool HasLiveLeader(BrokerMachine machine) =>
         machine.Running?.Quorum is { LiveLeader.Value: >= 0 };
@@ -84,7 +115,8 @@ internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances
     private Instant MajorityFetchedAt(BrokerMachine leader)
     {
         var (id, voters) = (leader.Node.Id, cluster.Oracles.Quorum.Model.VotersOf(leader.Node.Id));
-        return voters.Select(voter => voter == id ? Instant.Never : _fetchedAt.GetValueOrDefault((id, voter)))
+        var now = cluster.World.Now;
+        return voters.Select(voter => voter == id ? now : _fetchedAt.GetValueOrDefault((id, voter)))
             .OrderDescending().ElementAt(voters.Count / 2);
     }
 
