@@ -68,6 +68,12 @@ public static class PartitionTransition
         var isNews = before.Leader != NodeId.None && next.LastKnownElr.Count == 0;
         var last = rules.HasElr && isNews ? [before.Leader.Value] : next.LastKnownElr;
 
+        if (rules.HasElr && last.Count == 0)
+        {
+            // The partition went offline before ELR was enabled.
+            last = [.. before.Isr.Concat(before.Elr).Where(next.Replicas.Contains).Take(1)];
+        }
+
         // A reassignment has removed the last leader. Without a successor, no replica could be elected once
         // the ELR is empty.
         var isRemoved = last is [var leader] && !next.Replicas.Contains(leader) && next.Elr.Count > 0;
