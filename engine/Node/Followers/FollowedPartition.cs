@@ -201,6 +201,7 @@ internal sealed class FollowedPartition(
     {
         var isFree = partition.TryLock();
         Invariant.Assert(isFree);
+        Invariant.Assert(!partition.IsLeader);
         partition.OnTruncating(readableEnd);
     }
 

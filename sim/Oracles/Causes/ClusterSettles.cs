@@ -4,6 +4,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Node.Controller;
+using Testbed.Node.Quorum;
 using Testbed.Node.Replication;
 using Testbed.Sim.Runs;
 
@@ -19,6 +20,11 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
 
     private const long LookEveryMs = 250;
     private const long LimitMs = 3_000;
+
+    /// <summary>
+    /// A node keeps two snapshots. It may also have the one of its format, and one that it has just written.
+    /// </summary>
+    private const int SnapshotsMax = 4;
 
     // A state's text contains its offset or epoch, so progress starts its time anew.
     private Dictionary<string, Instant> _seenSince = [];
@@ -58,6 +64,11 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
                 var name = $"{topic.Name}-{partition.Index} in partition epoch {partition.PartitionEpoch}";
                 foreach (var id in partition.Replicas)
                 {
+                    if (OutdatedCompaction(topic, partition, id) is { } known)
+                    {
+                        var limitMs = LimitMs + cluster.World.Options.Knobs.FollowerListMaxAgeMs;
+                        yield return ($"replica {id} of {name} counts as compacted to {known}", limitMs);
+                    }
                     if (OfReplica(topic, partition, id) is { } state)
                     {
                         yield return ($"replica {id} of {name} {state}", LimitMs);
@@ -80,10 +91,15 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
     {
         var id = machine.Node.Id;
         return machine.Running is not { Metadata: var own, Quorum: { } quorum } ? $"node {id} is starting"
-            : own.Controller == NodeId.None ? $"node {id} knows no controller"
+            : own.Controller == NodeId.None || quorum.LiveLeader == NodeId.None
+                ? $"node {id} knows no controller"
             : own.Image.AppliedEnd < Offset.Max(image.AppliedEnd, quorum.LogEnd)
                 ? $"node {id} has applied the metadata only up to {own.Image.AppliedEnd}"
             : machine.IsBroker && image.Broker(id) is not { IsActive: true } ? $"broker {id} is not active"
+            : machine.IsBroker && image.Broker(id)!.Rack != machine.Setting("broker.rack")
+                ? $"broker {id} is registered with a wrong rack"
+            : !disturbances.HasHadFault && SnapshotCount(machine.Node) > SnapshotsMax
+                ? $"node {id} keeps old snapshots of the metadata"
             : cluster.Machines.Count > 1 && quorum.Voters.Find(id) is not null
                 && MetadataVersions.LevelOf(image) >= MetadataVersions.WithControllers
                 && !image.Controllers.Any(one => one.ControllerId == id.Value)
@@ -91,13 +107,31 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
             : null;
     }
 
+    private static int SnapshotCount(SimNode node) => node.Disks
+        .SelectMany(static it => it.Tree.FindDirectory(MetadataQuorum.Directory)?.Live.Keys.ToList() ?? [])
+        .Count(static name => name.EndsWith(".checkpoint", StringComparison.Ordinal));
+
+    /// <summary>
+    /// Returns how far the leader thinks that a follower has compacted, if that is too little.
+    /// </summary>
+    private Offset? OutdatedCompaction(TopicImage topic, PartitionImage partition, int id) =>
+        partition.Leader != NodeId.None && partition.Isr.Contains(id)
+        && Find(id, topic, partition) is { Log.Settings.IsCompacted: true } own
+        && Find(partition.Leader.Value, topic, partition)?.Leading is { } leading
+        && leading.Followers.FirstOrDefault(it => it.Broker == id) is { CompactedEnd: var known }
+        && known < own.CompactedEnd ? known : null;
+
+    private Partition? Find(int node, TopicImage topic, PartitionImage partition) =>
+        cluster.Machine(node).Running?.Partitions.Find(topic.Id, partition.Index);
+
     private string? OfReplica(TopicImage topic, PartitionImage partition, int id)
     {
-        if (partition.Leader == NodeId.None || Find(partition.Leader.Value) is not { IsLeader: true } leader)
+        if (partition.Leader == NodeId.None
+            || Find(partition.Leader.Value, topic, partition) is not { IsLeader: true } leader)
         {
             return "has no leader";
         }
-        if (Find(id) is not { Log: var log } own || own.Epoch != partition.LeaderEpoch)
+        if (Find(id, topic, partition) is not { Log: var log } own || own.Epoch != partition.LeaderEpoch)
         {
             return "is not in the leader's epoch";
         }
@@ -111,9 +145,6 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
             : log.StartOffset < leader.Log.StartOffset ? $"keeps its log start at {log.StartOffset}"
             : partition.DirectoryOf(id) != log.LogDir.Id ? "is in another directory than the metadata says"
             : null;
-
-        Partition? Find(int node) =>
-            cluster.Machine(node).Running?.Partitions.Find(topic.Id, partition.Index);
     }
 
     private bool MayBeThrottled(TopicImage topic) =>

@@ -178,7 +178,7 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
         }
     }
 
-    private static bool HasLeader(Testbed.Node.Node node) => node.Quorum!.LiveLeader != NodeId.None;
+    private static bool HasLeader(Testbed.Node.Node node) => node.Quorum!.Leader != NodeId.None;
 
     private void Trouble(NodeId machine, Instant until)
     {

@@ -120,6 +120,8 @@ internal sealed class PartitionDecisions(
         {
             Require(after.IsRecovering == before.IsRecovering, "the recovery state must stay");
         }
+        Require(
+            HasElr || after.LastKnownElr.Count <= before.LastKnownElr.Count, "the last leader needs ELR");
         if (HasElr && after.Leader == NodeId.None && after.Replicas.Contains(old))
         {
             Require(after.LastKnownElr.SequenceEqual([old]), "the last leader must be remembered");
@@ -133,6 +135,10 @@ internal sealed class PartitionDecisions(
         {
             Require(
                 !before.Isr.Except(after.Isr).Any(CanLead), "only the leader may drop a working follower");
+            Require(
+                before.Isr.All(after.Isr.Contains) || before.Leader == NodeId.None
+                    || !before.Isr.All(id => ImageFacts.IsOnline(step.After, after, id)),
+                "an ISR whose members are all online must stay");
             Require(
                 after.Isr.Except(before.Isr).All(id => id == after.Leader.Value
                     || (after.Leader == NodeId.None && before.Elr.Contains(id))),

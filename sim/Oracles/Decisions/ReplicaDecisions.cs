@@ -56,6 +56,7 @@ internal static class ReplicaDecisions
         AlterPartitionResponsePartitionData result)
     {
         var (image, error) = (step.Before, result.ErrorCode);
+        step.Require(result.PartitionIndex == change.PartitionIndex, "each result must name its partition");
         if (ImageFacts.Find(image.Topic(topic), change.PartitionIndex) is not { } before)
         {
             var isKnown = image.Topic(topic) is not null;
@@ -105,8 +106,12 @@ internal static class ReplicaDecisions
             ?? step.Before.Topics.SelectMany(it => it.Partitions, (it, one) => (it.Name, one.Index));
         foreach (var (topic, index) in named)
         {
-            var error = response.ReplicaElectionResults.Find(it => it.Topic == topic)?.PartitionResult
-                .Find(it => it.PartitionId == index)?.ErrorCode ?? ErrorCode.ElectionNotNeeded;
+            var told = response.ReplicaElectionResults.Find(it => it.Topic == topic)?.PartitionResult
+                .Find(it => it.PartitionId == index)?.ErrorCode;
+            var error = told ?? ErrorCode.ElectionNotNeeded;
+            step.Require(
+                told != (request.TopicPartitions is null ? ErrorCode.ElectionNotNeeded : null),
+                "a needless election must be reported exactly if the request names its partition");
             var isKnownType = request.ElectionType is 0 or 1;
             if (!isKnownType || ImageFacts.Find(step.Before.Topic(topic), index) is not { } before)
             {

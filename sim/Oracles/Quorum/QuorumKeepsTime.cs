@@ -59,6 +59,14 @@ internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances
 
     public void OnResponse(ServedCall call, IResponse response)
     {
+        // A stopped replica answers without an epoch.
+        if (response is FetchResponse { Responses: [{ Partitions: [{ CurrentLeader.LeaderEpoch: < 0 }] }] }
+            && call is { Errors: [ErrorCode.KafkaStorageError], Exchange.Policy.IsOfController: true }
+            && call.Server.Running is { Metadata.Problem: null, Quorum: { Voters.Count: > 1 } quorum }
+            && quorum.Leader == call.Node && !disturbances.HasHadDiskFault)
+        {
+            Fail(call.Node, "the leader has stopped without resigning");
+        }
         if (response is VoteResponse { Topics: [{ Partitions: [{ VoteGranted: true }] }] }
             && call.Request is VoteRequest { Topics: [{ Partitions: [{ PreVote: true }] }] }
             && HasLiveLeader(call.Server) && call.BeganAt == cluster.World.Now)

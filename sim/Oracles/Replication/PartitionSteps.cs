@@ -45,7 +45,8 @@ internal sealed class PartitionSteps(LogIdentities identities) : IOracle
                     _traces[key] = (known.Trace, partition);
                     var name = new TopicPartition(topic.Name, partition.Index);
                     identities.OnReplicas(name, partition.Replicas);
-                    if (known.Last is { } last && IsRecreated(last, partition))
+                    if (known.Last is { } last && IsRecreated(last, partition)
+                        && world.Node(partition.Leader).View?.Find(name) is { Role: "offline" })
                     {
                         world.Trace.Fact(partition.Leader, new ReplicaReplaced(name));
                         known.Trace.OnRestarted(partition.Leader, Offset.Zero, Offset.Zero);

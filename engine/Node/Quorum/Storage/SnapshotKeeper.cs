@@ -28,6 +28,7 @@ internal sealed class SnapshotKeeper(IShard shard, QuorumLog log, SnapshotStore 
         }
         if (last.End > log.Start)
         {
+            Invariant.Assert(last.End < snapshot.Id.End);
             await log.Trim(last.End, shard.WallMs);
             await store.DeleteBelow(last.End);
         }
