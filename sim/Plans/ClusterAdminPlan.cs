@@ -4,7 +4,7 @@ namespace Testbed.Sim.Plans;
 /// A client that sends valid and invalid admin requests in all versions. It creates, fills, moves and deletes
 /// topics whose names begin with "ops". In its plan's topic it only elects preferred leaders.
 /// </summary>
-public sealed record ClusterAdminPlan : OperatorPlan
+internal sealed record ClusterAdminPlan : OperatorPlan
 {
     /// <summary>
     /// Whether it also turns ELR off, and unregisters running brokers after the plan's first fault.
@@ -15,4 +15,4 @@ public sealed record ClusterAdminPlan : OperatorPlan
 /// <summary>
 /// A client that makes the metadata quorum dynamic, and adds and removes its voters (KIP-853).
 /// </summary>
-public sealed record QuorumAdminPlan : OperatorPlan;
+internal sealed record QuorumAdminPlan : OperatorPlan;

@@ -34,7 +34,8 @@ internal sealed class ErrorsHaveCauses(Cluster cluster, Disturbances disturbance
         var present = CausesOf(call);
         foreach (var error in call.Errors)
         {
-            if ((ErrorCauses.Of(call, error, disturbances.ClientOf(call.Sender)) & present) == 0)
+            var possible = ErrorCauses.Of(call, error, disturbances.ClientOf(call.Sender));
+            if ((possible & present) == ErrorCause.None)
             {
                 var words = $"{call} got {error.KafkaName()}, which no fault or operator explains";
                 cluster.World.Fail(new BrokenPromise(PromiseId, words), call.Node);

@@ -1,7 +1,5 @@
-using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
-using Testbed.Node.Replication;
 using Testbed.Node.Requests.Fetching;
 using Testbed.Sim.Runs;
 using Testbed.Wire;

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
-using Testbed.Compression;
 using Testbed.Node.Controller;
 using Testbed.Wire;
 using Testbed.Wire.Messages;

@@ -4,7 +4,6 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Models.Histories;
 using Testbed.Node.Quorum;
-using Testbed.Node.Replication;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;

@@ -2,7 +2,6 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
-using Testbed.Node.Requests.Quorum;
 using Testbed.Sim.Faults;
 
 namespace Testbed.Sim.Plans;

@@ -1,12 +1,10 @@
 using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
-using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Quorum;
-using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Workloads;

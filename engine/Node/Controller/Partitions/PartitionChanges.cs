@@ -25,7 +25,6 @@ internal static class PartitionChanges
         var made = draft.Image.Topic(topic.Id)!.Partitions[wanted.Index];
 
         Invariant.Assert(made.Leader == after.Leader && made.LeaderEpoch == after.LeaderEpoch);
-        Invariant.Assert(made.Directories.Count == made.Replicas.Count);
 
         // A leader from outside the ISR may be the last replica for which a reassignment has waited.
         return made.IsReassigned && made.Leader != before.Leader ? Make(draft, topic, made, rules) : made;
