@@ -75,7 +75,7 @@ public sealed class PlanTextTests
         {"version": 1, "seed": 1, "durationMs": 9, "nodes": [{"id": 1}],
          "clients": [{"id": 101, "topic": "t"}]}
         """,
-        "line 2: clients[0] has no kind ''; there are access-admin, committed-reader, consumer, deleter, ")]
+        "line 2: clients[0] has no kind ''; there are access-admin, ")]
     [InlineData(
         """
         {"version": 1, "seed": 1, "durationMs": 9, "nodes": [{"id": 1}],

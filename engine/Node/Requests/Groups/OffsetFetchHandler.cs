@@ -122,13 +122,14 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
         [
             .. offsets.All.Select(static one => one.Key)
                 .Where(one => Find(offsets, one.Topic, one.Partition) is not null)
-                .Union(unstable.Where(one => node.Image.Topic(one.Topic) is not null))
+                .Union(unstable)
+                .Where(one => node.Image.Topic(one.Topic) is not null)
                 .GroupBy(static one => one.Topic)
                 .Where(topic => access.Covers(AclResource.Topic, topic.Key))
                 .Select(topic => new OffsetFetchRequestTopics
                 {
                     Name = topic.Key,
-                    TopicId = node.Image.Topic(topic.Key)?.Id ?? Uuid.Zero,
+                    TopicId = node.Image.Topic(topic.Key)!.Id,
                     PartitionIndexes = [.. topic.Select(static one => one.Partition)],
                 }),
         ];

@@ -33,7 +33,8 @@ internal sealed class ReadContract(ModelGroup group, TargetContract targets)
         }
         var unstable = request.RequireStable ? group.Unstable : [];
         var all = group.Offsets.Keys.Where(one => Find(one) is not null)
-            .Union(unstable.Where(one => Image.Topic(one.Topic) is not null));
+            .Union(unstable)
+            .Where(one => Image.Topic(one.Topic) is not null);
         var asked = query.Topics?.SelectMany(static it => it.PartitionIndexes, (it, index) =>
             new TopicPartition(reply.Version < 10 ? it.Name : Image.Topic(it.TopicId)?.Name ?? "", index));
         var rows = (asked ?? all.GroupBy(static one => one.Topic).SelectMany(static one => one))
