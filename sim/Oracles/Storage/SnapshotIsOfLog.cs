@@ -33,6 +33,7 @@ internal sealed class SnapshotIsOfLog : IDiskWatcher
             && request.Path.EndsWith(Suffix + Draft, StringComparison.Ordinal)
             && request.Path[..^Draft.Length] is var path
             && SegmentNames.Read(DiskTree.NameOf(path), Suffix) is { } end
+            && !path.Contains("-future/", StringComparison.Ordinal)    // its segment may be copied later
             && !world.Options.MayExpireProducers && !world.Damage.Has(disk)
             && Judge(disk, path, end) is { } problem)
         {
