@@ -205,6 +205,9 @@ public sealed class LeaderCore
     /// <summary>Whether the broker is a follower outside the committed ISR.</summary>
     internal bool IsOutOfSync(int broker) => Find(broker) is { IsInIsr: false };
 
+    /// <summary>Whether such a follower has not had a fetch accepted in this epoch.</summary>
+    internal bool IsUnproven(int broker) => Find(broker) is { IsInIsr: false, End.Value: < 0 };
+
     private bool IsActive(FollowerProgress follower) => _isActive(follower.Broker, follower.BrokerEpoch);
 
     private bool IsMember(int broker) =>

@@ -203,7 +203,7 @@ internal sealed class FetchReading(
     /// or the request has no LastFetchedEpoch. Returns OFFSET_OUT_OF_RANGE if the local log has no end offset
     /// for LastFetchedEpoch.
     /// </summary>
-    private static ErrorCode FindDivergence(FetchPart part, PartitionLog log)
+    private ErrorCode FindDivergence(FetchPart part, PartitionLog log)
     {
         var lastFetched = part.Spec.LastFetchedEpoch;
         if (lastFetched < 0)
@@ -215,6 +215,14 @@ internal sealed class FetchReading(
         {
             return ErrorCode.OffsetOutOfRange;
         }
+        if (lastFetched < log.Epochs.Starts[0].Epoch.Value && end.Start == log.StartOffset
+            && end.Start > Offset.Zero && MayLackCommitted(part.Partition!))
+        {
+            // The follower's epoch ended somewhere among the deleted records. Its records after that point
+            // would leave wrong producer state. From below the log start offset, it restarts its log.
+            node.Shard.Trace.Mark("follower-epoch-deleted");
+            end = end with { Start = end.Start - 1 };
+        }
         if (end.Epoch.Value < lastFetched || end.Start.Value < part.Spec.FetchOffset)
         {
             part.Diverging = new FetchResponseEpochEndOffset
@@ -225,6 +233,11 @@ internal sealed class FetchReading(
         }
         return ErrorCode.None;
     }
+
+    private bool MayLackCommitted(Partition partition) =>
+        IsReplica && partition.Leading!.IsUnproven(_replica)
+        && node.Image.Topic(partition.TopicId)?.Partitions[partition.Name.Partition] is { } image
+        && !image.Isr.Contains(_replica) && !image.Elr.Contains(_replica);
 
     /// <summary>Sets the partition's offsets and preferred read replica for the response.</summary>
     private void Describe(FetchPart part)
