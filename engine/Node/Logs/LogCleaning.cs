@@ -15,7 +15,7 @@ internal sealed class LogCleaning(NodeContext node)
 {
     private const double MaxBytesPerSecond = 1e15;
 
-    private readonly SortedSet<TopicPartition> _uncleanable = [];
+    private readonly List<Partition> _uncleanable = [];    // not names, which new replicas may reuse
     private PartitionLog? _running;
     private bool _isStopped;
 
@@ -28,7 +28,8 @@ internal sealed class LogCleaning(NodeContext node)
 
     public async EngineTask Run()
     {
-        var passedOver = new SortedSet<TopicPartition>(_uncleanable);
+        _uncleanable.RemoveAll(static partition => partition.IsRemoved);
+        var passedOver = new SortedSet<TopicPartition>(_uncleanable.ConvertAll(static one => one.Name));
         while (!_isStopped && await FindDirtiest(passedOver) is var (partition, range))
         {
             var log = partition.Log;
@@ -38,7 +39,7 @@ internal sealed class LogCleaning(NodeContext node)
             _running = null;
             if (outcome.Status is CleanStatus.Damaged or CleanStatus.Uncleanable)
             {
-                _uncleanable.Add(partition.Name);
+                _uncleanable.Add(partition);
             }
             if (outcome.Status != CleanStatus.Cleaned)
             {
