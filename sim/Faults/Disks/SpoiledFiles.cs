@@ -5,14 +5,15 @@ using System.Linq;
 using System.Text.Json.Serialization;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Node.Quorum;
 using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A node is stopped, and files that it can rebuild from its segments are deleted or spoiled. No record is
-/// lost.
+/// A node is stopped, and some of its files are deleted or spoiled. This counts as damage to the disk unless
+/// the node can rebuild the files from its segments.
 /// </summary>
 /// <param name="Node">The affected node.</param>
 /// <param name="Suffix">The newest files with this suffix in each directory are affected.</param>
@@ -24,6 +25,8 @@ internal sealed record SpoiledFiles(int Node, string Suffix, FileHarm Harm, long
     public const string Named = "spoiled-files";
 
     private const int FirstId = 4_100;
+    private const int FirstDamageId = 4_110;
+    private const int HeaderBytes = 21;    // the part of a batch that its checksum does not cover
     private const int PaddingBytes = 48;    // whole entries of both indexes
 
     /// <summary>The suffixes, each with the harms that a broker can notice or need not notice.</summary>
@@ -41,11 +44,16 @@ internal sealed record SpoiledFiles(int Node, string Suffix, FileHarm Harm, long
         (GapMarker.FileName, FileHarm.Delete, FileHarm.Delete),
     ];
 
+    private static ImmutableArray<string> Fragile { get; } =
+        [".log", ".log", ".log", ".log", ".timeindex", ".txnindex", "offset-checkpoint", "epoch-checkpoint"];
+
+    private bool IsHarmless => Harmless.Any(it => it.Suffix == Suffix && Harm >= it.First && Harm <= it.Last);
+
     internal override string Kind => Named;
 
     internal override IReadOnlyList<int> Nodes => [Node];
 
-    internal static Fault Draw(FaultDraw draw)
+    internal static SpoiledFiles Draw(FaultDraw draw)
     {
         var (suffix, first, last) = Harmless[draw.Random.Below(Harmless.Length)];
         return new SpoiledFiles(
@@ -54,12 +62,25 @@ internal sealed record SpoiledFiles(int Node, string Suffix, FileHarm Harm, long
     }
 
     /// <summary>Adds a few of these faults, late enough for the files to exist.</summary>
-    internal static Plan AddTo(Plan plan, Prng random)
+    internal static Plan AddTo(Plan plan, Prng random) => Add(plan, FirstId, Draw, random);
+
+    /// <summary>Adds harm that only recovery can find, to a plan that allows damage.</summary>
+    internal static Plan AddDamage(Plan plan, Prng random) => plan.Promises == PromiseScope.All ? plan : Add(
+        plan,
+        FirstDamageId,
+        draw => Draw(draw) with
+        {
+            Suffix = Fragile[random.Below(Fragile.Length)],
+            Harm = random.Chance(1, 2) ? FileHarm.Flip : (FileHarm)random.Below((int)FileHarm.Flip),
+        },
+        random);
+
+    private static Plan Add(Plan plan, int firstId, Func<FaultDraw, Fault> next, Prng random)
     {
         var brokers = plan.Nodes.Where(static node => node.IsBroker).Select(static node => node.Id);
         var draw = new FaultDraw(random, [.. brokers], [], [], lastingMsMax: 1);
-        var added = Enumerable.Range(FirstId, (int)random.Between(1, 4)).Select(
-            id => Draw(draw) with { Id = id, AtMs = random.Between(plan.DurationMs / 3, plan.DurationMs) });
+        var added = Enumerable.Range(firstId, (int)random.Between(1, 4)).Select(
+            id => next(draw) with { Id = id, AtMs = random.Between(plan.DurationMs / 3, plan.DurationMs) });
         return plan with { Faults = [.. plan.Faults.Concat(added).OrderBy(static fault => fault.AtMs)] };
     }
 
@@ -75,26 +96,39 @@ internal sealed record SpoiledFiles(int Node, string Suffix, FileHarm Harm, long
                 var random = scene.World.Stream(Named, Id);
                 foreach (var disk in machine.Disks.Where(static it => !it.HasFailedSync && !it.IsSyncLying))
                 {
-                    Spoil(disk, random);
+                    Spoil(scene, disk, random);
                 }
                 scene.EndAfter(this, DownMs, () => scene.Start(machine));
             }
         });
     }
 
-    private void Spoil(SimDisk disk, Prng random)
+    private void Spoil(FaultInjector scene, SimDisk disk, Prng random)
     {
         var files = disk.FilePaths().Where(path => path.EndsWith(Suffix, StringComparison.Ordinal));
         foreach (var folder in files.Select(DiskTree.ParentOf).Distinct())
         {
             // Recovery rewrites the snapshots that follow the newest valid one, so the newest files are hit.
             var own = files.Where(path => DiskTree.ParentOf(path) == folder && MayHit(disk, path)).ToList();
-            foreach (var path in own.Skip(random.Below(int.Max(own.Count, 1))))
+            var hit = own.Skip(random.Below(int.Max(own.Count, 1)));
+            foreach (var path in IsHarmless ? hit : Victim(own, random))
             {
-                disk.Tamper(path, Spoiled(disk.Contents(path)!, random));
+                if (!IsHarmless)
+                {
+                    scene.Damage(disk, Harm == FileHarm.Flip ? DamageKind.OneBit : DamageKind.Anything);
+                }
+                disk.Tamper(path, Spoiled(disk, path, random));
             }
         }
     }
+
+    /// <summary>
+    /// Picks one file at most. Spares the metadata log, without which a node opens no other log.
+    /// </summary>
+    private static IEnumerable<string> Victim(List<string> paths, Prng random) =>
+        paths.Count == 0 || DiskTree.ParentOf(paths[0]) == MetadataQuorum.Directory || random.Chance(1, 3)
+            ? []
+            : [random.Chance(1, 2) ? paths[^1] : paths[random.Below(paths.Count)]];
 
     /// <summary>
     /// Spares the snapshots of deleted records, and transaction indexes whose loss no checksum file reveals.
@@ -105,11 +139,14 @@ internal sealed record SpoiledFiles(int Node, string Suffix, FileHarm Harm, long
                 .Any(name => SegmentNames.Read(name, SegmentNames.Suffix) < at)
             : disk.Tree.Find(path.Replace(".txnindex", ".txncrc", StringComparison.Ordinal)) is not null;
 
-    private byte[]? Spoiled(byte[] bytes, Prng random)
+    private byte[]? Spoiled(SimDisk disk, string path, Prng random)
     {
+        var bytes = disk.Contents(path)!;
         if (Harm == FileHarm.Flip && bytes.Length > 0)
         {
-            bytes[random.Below(bytes.Length)] ^= (byte)(1 << random.Below(8));
+            var at = random.Below(bytes.Length);
+            bytes[Suffix == SegmentNames.Suffix && random.Chance(2, 3) ? InHeader(at) : at] ^=
+                (byte)(1 << random.Below(8));
         }
         return Harm switch
         {
@@ -118,6 +155,16 @@ internal sealed record SpoiledFiles(int Node, string Suffix, FileHarm Harm, long
             FileHarm.Pad => [.. bytes, .. new byte[PaddingBytes]],
             _ => bytes,
         };
+
+        int InHeader(int near)
+        {
+            var (file, start) = ((FileNode)disk.Tree.Find(path)!, 0);
+            while (BatchHeader.At(file, start) is { } batch && start + batch.SizeBytes <= near)
+            {
+                start += batch.SizeBytes;
+            }
+            return int.Min(start + random.Below(HeaderBytes), bytes.Length - 1);
+        }
     }
 }
 

@@ -55,6 +55,7 @@ internal sealed class AuditedReplica(
         if (Settings.Count == 0 || Settings[^1] != Log.Settings)
         {
             Settings.Add(Log.Settings);
+            past.DeleteDelayMsMax = long.Max(past.DeleteDelayMsMax, Log.Settings.FileDeleteDelayMs);
             past.ExpirationMsMin = long.Min(past.ExpirationMsMin, Log.Settings.ProducerExpirationMs);
         }
     }

@@ -58,14 +58,16 @@ internal sealed class DueWork
         if (log.Settings.IsCompacted && log.Copy is null && !replica.IsUncleanable
             && bool.Parse(values.BrokerText("log.cleaner.enable")) && IsDirty(replica, segments))
         {
-            yield return new("compact from offset", replica.Partition.CompactedEnd, _backoffMsMax);
+            var firstDirty = Offset.Max(replica.Partition.CompactedEnd, log.StartOffset);
+            yield return new("compact from offset", firstDirty, _backoffMsMax);
         }
         if (segments[^1].File is var active && active.DurableLength < active.Length)
         {
             var withinMs = log.Settings.SyncBeforeAcknowledge ? 0 : log.Settings.FlushMs;
             yield return new("sync segment and byte", (segments[^1].Base, active.DurableLength), withinMs);
         }
-        foreach (var task in Checkpoints(replica, values).Concat(Deletions(replica, segments[0].Base)))
+        foreach (var task in Checkpoints(replica, values).Concat(Deletions(replica, segments[0].Base))
+            .Concat(EarlierCopies(replica)))
         {
             yield return task;
         }
@@ -135,6 +137,26 @@ internal sealed class DueWork
         }
     }
 
+    /// <summary>Finds the remains of a move, a reassignment or a deleted topic of the same name.</summary>
+    private IEnumerable<DueTask> EarlierCopies(AuditedReplica replica)
+    {
+        var (disks, name) = (replica.Machine.Disks, replica.Log.Directory);
+        foreach (var disk in disks.Any(static disk => disk.HasRefused) ? [] : disks)
+        {
+            foreach (var copy in disk.Tree.Root.Live.Keys.Where(entry =>
+                entry.EndsWith("-delete", StringComparison.Ordinal)
+                && entry.StartsWith($"{name}.", StringComparison.Ordinal)))
+            {
+                var files = disk.Tree.FindDirectory(copy)!.Live.Count;
+                yield return new("delete the directory", (copy, files), replica.Past.DeleteDelayMsMax);
+            }
+            if (disk != replica.Disk && Saved(disk, RecoveryPoints.FileName, name) is { Value: > 0 } point)
+            {
+                yield return new("forget the recovery point", (disk.Name, point), 0);
+            }
+        }
+    }
+
     private Offset Saved(SimDisk disk, string name, string log)
     {
         if (disk.Tree.Root.Live.GetValueOrDefault(name) is not FileNode file)
@@ -151,12 +173,13 @@ internal sealed class DueWork
     private static IEnumerable<DueTask> Deletions(AuditedReplica replica, Offset first)
     {
         var oldest = SegmentNames.Of(first)[..^SegmentNames.Suffix.Length];
-        var delayMs = replica.Settings.Max(static settings => settings.FileDeleteDelayMs);
+        var delayMs = replica.Past.DeleteDelayMsMax;
         foreach (var (name, file) in replica.Disk.HasRefused ? [] : replica.Files)
         {
             var isDelayed = name.EndsWith(LogFileNames.DeletedSuffix, StringComparison.Ordinal);
             if (isDelayed ? name != GapMarker.FileName
                 : name.EndsWith(".cleaned", StringComparison.Ordinal)
+                    || name.EndsWith(".tmp", StringComparison.Ordinal)
                     || (string.CompareOrdinal(name, oldest) < 0
                         && !name.EndsWith(LogFileNames.TornSuffix, StringComparison.Ordinal)))
             {

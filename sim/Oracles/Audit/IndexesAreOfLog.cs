@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using Testbed.Foundation;
 using Testbed.Log;
 
@@ -43,6 +44,12 @@ internal static class IndexesAreOfLog
             || replica.Partition.CompactedEnd > segments[^1].Base)
         {
             yield return "a checkpoint still covers offsets that were truncated";
+        }
+        if (!replica.Disk.IsTampered
+            && replica.Disk.Contents($"{log.Directory}/{LeaderEpochCheckpoint.FileName}") is { } epochs
+            && LeaderEpochCheckpoint.TryParse(Encoding.UTF8.GetString(epochs), out var problem) is null)
+        {
+            yield return $"{LeaderEpochCheckpoint.FileName} is malformed: {problem}";
         }
         if (replica.Files.Keys.Any(name => SegmentNames.Read(name, ".snapshot") > log.EndOffset))
         {

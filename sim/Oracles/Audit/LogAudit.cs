@@ -4,6 +4,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Controller;
+using Testbed.Node.Placement;
 using Testbed.Node.Replication;
 using Testbed.Sim.Plans;
 
@@ -65,6 +66,9 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
             case BatchAppended batch when Find(node, batch.Partition) is { Partition: var it } replica:
                 replica.Past.OnAppended(
                     batch, new(time, it.Log.Settings, it.IsLeader ? it.Settings.Produce : null));
+                break;
+            case ReplicaMoveFailed:
+                _repairs.OnMark(node, happened.Name);
                 break;
             case NodeCrashed:
                 _nodes.Remove(node.Value);

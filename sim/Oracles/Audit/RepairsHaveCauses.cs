@@ -38,7 +38,8 @@ internal sealed class RepairsHaveCauses(World world)
         var needsFault = name switch
         {
             "checkpoint-refused" or "clean-stop-not-believed" or "cleaning-meets-damage"
-                or "cleaning-fails-on-disk" or "older-copy-opened" => true,
+                or "cleaning-fails-on-disk" or "older-copy-opened"
+                or "replica-move-failed" => true,
             "epochs-read-from-log" => !_deleting.Contains(node),
             "snapshot-refused" => !_missedFile.Contains(node),
             "index-rebuilt" or "aborted-index-refused" =>
@@ -49,7 +50,7 @@ internal sealed class RepairsHaveCauses(World world)
         if (needsFault && !world.Damage.IsAny
             && !world.Node(node).Disks.Any(static disk => disk.IsTampered || disk.HasRefused))
         {
-            world.Fail(new BrokenPromise(PromiseId, $"no fault explains the mark {name}"), node);
+            world.Fail(new BrokenPromise(PromiseId, $"no fault explains {name}"), node);
         }
     }
 }

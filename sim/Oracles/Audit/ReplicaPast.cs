@@ -19,6 +19,9 @@ internal sealed class ReplicaPast
     /// <summary>The lowest producer.id.expiration.ms that the replica has had.</summary>
     public long ExpirationMsMin { get; set; } = long.MaxValue;
 
+    /// <summary>The highest file.delete.delay.ms that the replica has had.</summary>
+    public long DeleteDelayMsMax { get; set; }
+
     public void OnAppended(in BatchAppended batch, AppendTerms terms) =>
         _appends[(batch.BaseOffset, batch.Crc)] = terms;
 

@@ -89,22 +89,24 @@ internal static class ChurnDraw
     private static TopicPlan Topic(Plan plan, int replicasMax, Prng random)
     {
         var settings = SettingRanges.OfTopics(withLossy: true).ToList();
-        var always = settings.Where(static setting => setting.Name
-            is "cleanup.policy" or "segment.bytes" or "delete.retention.ms" or "min.cleanable.dirty.ratio");
+        var usual = settings.Where(setting => (setting.Name == "segment.bytes" && random.Chance(1, 2))
+            || setting.Name is "cleanup.policy" or "delete.retention.ms" or "min.cleanable.dirty.ratio");
         var topic = TopicDraw.Lasting(plan.Seed, Name, replicasMax);
         if (plan.HasOnlyChurn && random.Chance(1, 3))
         {
+            var inSync = int.Min(2, replicasMax);
             topic = topic with
             {
-                Configs = topic.Configs.SetItem("durability", "replicated"),
-                LossyCrashesMax = topic.LossyCrashesMax ?? 0,
+                Configs = topic.Configs.SetItem("durability", "replicated")
+                    .SetItem("min.insync.replicas", $"{inSync}"),
+                LossyCrashesMax = inSync - 1,
             };
         }
         topic = topic with
         {
             Replicas = int.Max(topic.Replicas, int.Min(2, replicasMax)),
             Partitions = (int)random.Between(1, 2),
-            Configs = SettingsDraw.Add(topic.Configs.Remove("retention.ms"), always, random),
+            Configs = SettingsDraw.Add(topic.Configs.Remove("retention.ms"), usual, random),
         };
         return topic with { Configs = SettingsDraw.AddToTopic(topic, settings, random) };
     }
