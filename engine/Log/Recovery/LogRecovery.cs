@@ -59,8 +59,10 @@ internal sealed class LogRecovery
     /// </summary>
     public async EngineTask<string?> Run(Offset trusted)
     {
-        State.Epochs = _contents.Epochs is { } known ? LeaderEpochs.Of(known.Starts) : new LeaderEpochs();
-        State.SavedEpochs = _contents.Epochs?.Starts ?? [];
+        // The checkpoint has no checksum. An epoch from the future would make every append fail.
+        State.SavedEpochs =
+            _contents.Epochs is { } known && known.Latest <= _opening.NewestEpoch ? known.Starts : [];
+        State.Epochs = LeaderEpochs.Of(State.SavedEpochs);
         if (ListSegments() is { } problem)
         {
             return problem;
@@ -77,6 +79,11 @@ internal sealed class LogRecovery
             IsShort = true;
             problem = $"directory {Store.Directory} in {Store.Disk.Name} ends at offset {State.EndOffset}, "
                 + $"although it had reached offset {from}";
+        }
+        if (problem is null && State.Epochs.Latest > _opening.NewestEpoch)
+        {
+            problem = $"directory {Store.Directory} in {Store.Disk.Name} has a batch with leader epoch "
+                + $"{State.Epochs.Latest}, which is above {_opening.NewestEpoch}";
         }
         return problem ?? FindJump();
     }
