@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Linq;
 using System.Text.Json.Serialization;
 using Testbed.Foundation;
+using Testbed.Node.Controller;
 using Testbed.Node.Quorum;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Oracles;
@@ -40,6 +41,7 @@ public sealed record Plan
 
     /// <summary>
     /// Whether errors, delays and elections need a cause, and a model judges each decision of the controller.
+    /// Such a run also compares each replica with its segment files.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStrict { get; init; }
@@ -156,10 +158,10 @@ public sealed record Plan
     /// Whether the topic's config has this value or, if it is not set, all brokers default to it.
     /// </summary>
     private bool IsGiven(string topic, string topicSetting, string brokerSetting, string value) =>
-        Topics.FirstOrDefault(plan => plan.Name == topic)?.Configs.GetValueOrDefault(topicSetting) is { } told
+        Topics.FirstOrDefault(plan => plan.Name == topic)?.Configs.Find(topicSetting) is { } told
             ? told == value
             : Nodes.Where(static node => node.IsBroker)
-                .All(node => node.Settings.GetValueOrDefault(brokerSetting) == value);
+                .All(node => node.Settings.Find(brokerSetting) == value);
 }
 
 /// <summary>Selects the guarantees that a run checks.</summary>

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using Testbed.Compression;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Replication;
@@ -52,7 +53,8 @@ internal sealed record ConfiguredValues(
                 log.ProducerExpirationMs == BrokerNumber("producer.id.expiration.ms")),
             ("the compression level", codec is not ("gzip" or "lz4" or "zstd")
                 || rules.CompressionLevel == Number($"compression.{codec}.level")),
-            Is("compression.type", rules.Codec is 0 ? "uncompressed" : rules.Codec?.ToString() ?? "producer"),
+            Is("compression.type", rules.Codec is CompressionCodec.None ? "uncompressed"
+                : rules.Codec?.ToString() ?? "producer"),
             Is("delete.retention.ms", log.DeleteRetentionMs),
             Is("file.delete.delay.ms", log.FileDeleteDelayMs),
             Is("flush.messages", log.FlushMessages),

@@ -12,7 +12,7 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Compares what brokers know and do with an independent reading of their segment files. It examines a
-/// replica after each recovery, truncation, deletion and compaction, at intervals, and at the end of the run.
+/// replica after each recovery, truncation and compaction, at intervals, and at the end of the run.
 /// The audit ends when a fault damages a disk.
 /// </summary>
 /// <param name="world">The simulation.</param>

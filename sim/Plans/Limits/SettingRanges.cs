@@ -4,6 +4,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Controller;
 using Testbed.Node.Settings;
 
 namespace Testbed.Sim.Plans;
@@ -42,7 +43,7 @@ internal static class SettingRanges
         "producer.id.expiration.ms",
     ];
 
-    private static ImmutableSortedDictionary<string, string> TopicNames { get; } = TopicSettingTable.Table.All
+    private static ImmutableSortedDictionary<string, string> BySynonym { get; } = TopicSettingTable.Table.All
         .SelectMany(static topic => TopicSettingTable.SynonymsOf(topic.Name)
             .Select(synonym => KeyValuePair.Create(synonym.BrokerSetting, topic.Name)))
         .ToImmutableSortedDictionary(StringComparer.Ordinal);
@@ -135,5 +136,5 @@ internal static class SettingRanges
     /// <summary>
     /// Returns the topic setting whose default a broker setting is, or else the name itself.
     /// </summary>
-    private static string TopicNameOf(string name) => TopicNames.GetValueOrDefault(name, name);
+    private static string TopicNameOf(string name) => BySynonym.Find(name) ?? name;
 }
