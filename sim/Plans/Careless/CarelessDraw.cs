@@ -146,6 +146,7 @@ internal static class CarelessDraw
             .Add("group.consumer.migration.policy", policies[random.Below(policies.Length)])
             .Add("group.coordinator.rebalance.protocols", protocols)
             .Add("group.max.session.timeout.ms", $"{random.Between(1_800, 2_200)}")
+            .Add("offsets.commit.timeout.ms", $"{random.Between(1, 100)}")
             .Add("offset.metadata.max.bytes", $"{random.Between(2, 4)}");
     }
 

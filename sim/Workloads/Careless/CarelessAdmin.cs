@@ -97,8 +97,11 @@ internal sealed class CarelessAdmin(CarelessClient client)
         var partitions =
             client.Random.Chance(1, 3) ? client.Topics.AllPartitions : client.Topics.Partitions();
         var topics = partitions.ConvertAll(static one =>
-            new OffsetDeleteRequestTopic { Name = one.Topic, Partitions =
-                [new() { PartitionIndex = one.Partition }] });
+            new OffsetDeleteRequestTopic
+            {
+                Name = one.Topic,
+                Partitions = [new() { PartitionIndex = one.Partition }],
+            });
         await client.Groups.Ask<OffsetDeleteResponse>(
             new OffsetDeleteRequest { GroupId = client.Plan.Group, Topics = topics }, version: 0);
     }

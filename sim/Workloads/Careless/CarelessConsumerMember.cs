@@ -76,8 +76,11 @@ internal sealed class CarelessConsumerMember(CarelessClient client, string? inst
         if (isFull || !_owned.SequenceEqual(before))
         {
             request.TopicPartitions = _owned.ConvertAll(static it =>
-                new ConsumerGroupHeartbeatRequestTopicPartitions { TopicId = it.Topic, Partitions =
-                    [it.Partition] });
+                new ConsumerGroupHeartbeatRequestTopicPartitions
+                {
+                    TopicId = it.Topic,
+                    Partitions = [it.Partition],
+                });
         }
         if (_self.Epoch == 0 || client.Slips())
         {
@@ -108,9 +111,13 @@ internal sealed class CarelessConsumerMember(CarelessClient client, string? inst
         return request;
     }
 
-    private ConsumerGroupHeartbeatRequest Minimal(int epoch) =>
-        new() { GroupId = client.Plan.Group, MemberId = _self.Id, InstanceId = instance, MemberEpoch =
-            epoch };
+    private ConsumerGroupHeartbeatRequest Minimal(int epoch) => new()
+    {
+        GroupId = client.Plan.Group,
+        MemberId = _self.Id,
+        InstanceId = instance,
+        MemberEpoch = epoch,
+    };
 
     private EngineTask<ConsumerGroupHeartbeatResponse?> Ask(ConsumerGroupHeartbeatRequest request) =>
         client.Groups.Ask<ConsumerGroupHeartbeatResponse>(request, _version, static told => told.ErrorCode);

@@ -214,6 +214,6 @@ internal sealed class CarelessTransactor
         await _link.Ask<ListTransactionsResponse>(list, version);
         await _link.Ask<DescribeTransactionsResponse>(
             new DescribeTransactionsRequest { TransactionalIds = [_id, .. SamplePatterns.Names] },
-                version: 0);
+            version: 0);
     }
 }

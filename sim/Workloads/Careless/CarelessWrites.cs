@@ -126,8 +126,10 @@ internal sealed class CarelessWrites(CarelessClient client, CarelessLink link, s
     /// <summary>The broker that has acknowledged a batch must show its transaction as open.</summary>
     private async EngineTask Describe(NodeId broker, ProducerStamp producer, TopicPartition at)
     {
-        var request = new DescribeProducersRequest { Topics =
-            [new() { Name = at.Topic, PartitionIndexes = [at.Partition] }] };
+        var request = new DescribeProducersRequest
+        {
+            Topics = [new() { Name = at.Topic, PartitionIndexes = [at.Partition] }],
+        };
         var outcome = await link.Send<DescribeProducersResponse>(() => broker, request, version: 0);
         var sequence = _sequences[(producer, at)] - 1;
         if (outcome.Response?.Topics[0].Partitions[0] is { ErrorCode: ErrorCode.None } told

@@ -133,8 +133,9 @@ internal sealed class ClassicContract(ModelGroup group, GenerationContract gener
         var share = (true, group.ProtocolType, group.Protocol, ModelMember.Hex(member.Share));
         var isStable = group.Phase == ClassicState.Stable;
         member.Syncing!.ExpectCommitted<SyncGroupResponse>(it => group.Same(
-            "the response", share,
-                (isStable, it.ProtocolType, it.ProtocolName, ModelMember.Hex(it.Assignment))));
+            "the response",
+            share,
+            (isStable, it.ProtocolType, it.ProtocolName, ModelMember.Hex(it.Assignment))));
         member.Syncing = null;
         group.Renew(member);
     }

@@ -71,14 +71,14 @@ internal sealed class GenerationContract(ModelGroup group)
     /// <summary>Returns the check of a successful JoinGroup response. Only the leader sees members.</summary>
     public Action<JoinGroupResponse> Welcome(ModelMember member, string? leader, bool skips = false)
     {
-        var head = (member.Id, group.Epoch, group.ProtocolType, group.Protocol, leader, skips);
+        var head = (member.Id, group.Epoch, leader, skips);
+        var protocol = (group.ProtocolType, group.Protocol);
         var members = (leader == member.Id ? group.Members : [])
             .ConvertAll(one => (one.Id, one.Profile.Instance, one.MetadataOf(group.Protocol)));
         return it =>
         {
-            group.Same("the response", head,
-                (it.MemberId, it.GenerationId, it.ProtocolType, it.ProtocolName, it.Leader,
-                    it.SkipAssignment));
+            group.Same("the response", head, (it.MemberId, it.GenerationId, it.Leader, it.SkipAssignment));
+            group.Same("the protocol", protocol, (it.ProtocolType, it.ProtocolName));
             group.SameItems("the listed members", members, it.Members.Select(
                 static one => (one.MemberId, one.GroupInstanceId, ModelMember.Hex(one.Metadata))));
         };

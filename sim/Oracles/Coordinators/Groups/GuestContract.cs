@@ -46,8 +46,9 @@ internal sealed class GuestContract(ModelGroup group, TargetContract targets, Fu
         Await(asked);
         var head = (asked.Id, asked.Has.Epoch, ModelGroup.Consumer, asked.Protocols[0].Name, "");
         reply.ExpectCommitted<JoinGroupResponse>(it => group.Same(
-            "the response", head,
-                (it.MemberId, it.GenerationId, it.ProtocolType!, it.ProtocolName!, it.Leader)));
+            "the response",
+            head,
+            (it.MemberId, it.GenerationId, it.ProtocolType!, it.ProtocolName!, it.Leader)));
     }
 
     public void Sync(SyncGroupRequest request, ExpectedReply reply)

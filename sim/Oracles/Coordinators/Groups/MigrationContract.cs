@@ -87,5 +87,5 @@ internal sealed class MigrationContract(
 
     private bool Allows(string direction) => new[] { direction, "bidirectional" }.Contains(
         group.Term.Node.Values.InForce.Text("group.consumer.migration.policy"),
-            StringComparer.OrdinalIgnoreCase);
+        StringComparer.OrdinalIgnoreCase);
 }

@@ -110,8 +110,9 @@ internal sealed class OffsetContract(ModelGroup group, TargetContract targets)
             group.Stored = group.RecordText;
         }
         reply.ExpectCommitted<OffsetDeleteResponse>(told => group.SameItems(
-            "the errors", errors,
-                told.Topics.SelectMany(static it => it.Partitions, (_, it) => it.ErrorCode)));
+            "the errors",
+            errors,
+            told.Topics.SelectMany(static it => it.Partitions, (_, it) => it.ErrorCode)));
     }
 
     public void DeleteGroup(ExpectedReply reply)

@@ -88,8 +88,9 @@ internal sealed class ReadContract(ModelGroup group, TargetContract targets)
         {
             var told = response.Groups[at];
             group.Same(
-                "the description", head,
-                    (told.GroupState, told.GroupEpoch, told.AssignmentEpoch, told.AssignorName));
+                "the description",
+                head,
+                (told.GroupState, told.GroupEpoch, told.AssignmentEpoch, told.AssignorName));
             group.SameItems("the members", members, told.Members.Select(static it => (
                 (it.MemberId, it.InstanceId, it.RackId, it.ClientId, it.ClientHost),
                 (it.MemberEpoch, it.MemberType == 0, Text(it.SubscribedTopicNames), it.SubscribedTopicRegex!),

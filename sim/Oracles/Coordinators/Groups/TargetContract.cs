@@ -20,7 +20,9 @@ internal sealed class TargetContract(ModelGroup group)
     /// <summary>The coordinator's consumer group. After a downgrade it keeps its last state.</summary>
     public ConsumerGroup Live { get; set; } = new("");
 
-    public string[] Assignors => group.Term.Node.Values.InForce.List("group.consumer.assignors");
+    public IEnumerable<string> Assignors => group.Term.Node.Values.InForce.List("group.consumer.assignors")
+        .Intersect(["uniform", "range"])
+        .DefaultIfEmpty("uniform");
 
     public string Assignor =>
         Assignors.MaxBy(name => group.Members.Count(it => it.Profile.Assignor == name))!;
