@@ -49,9 +49,10 @@ internal sealed class ChurnReader(ClientContext client)
             ? replica
             : null;
 
-    private static List<DiskRecord> Records(AuditedReplica leader, bool withAborted)
+    /// <summary>Returns nothing after a crash, which may have torn the files.</summary>
+    private List<DiskRecord> Records(AuditedReplica leader, bool withAborted)
     {
-        var batches = leader.IsInUse && !leader.World.Damage.IsAny ? leader.Batches() : [];
+        var batches = Leader(leader.Partition.Name) == leader ? leader.Batches() : [];
         var records = withAborted
             ? batches.Where(static batch => !batch.Header.IsControl).SelectMany(static batch => batch.Records)
             : new ImpliedState(batches).Records;
