@@ -4,16 +4,19 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Sim.Workloads;
 
-/// <summary>Builds a batch with one random record, for topics whose records no client follows.</summary>
+/// <summary>Builds a batch of random records, for topics whose records no client follows.</summary>
 internal static class FillerBatch
 {
-    public static RecordData Of(IShard shard, Prng random, int valueBytesMax)
+    public static RecordData Of(IShard shard, Prng random, int valueBytesMax, int count = 1)
     {
         var builder = new RecordBatchBuilder(shard.Buffers);
         var value = new byte[random.Between(1, valueBytesMax)];
         random.Fill(value);
         builder.Begin(RecordBatchOptions.Default);
-        builder.Append(shard.WallMs, default, value);
+        for (var i = 0; i < count; i++)
+        {
+            builder.Append(shard.WallMs, default, value);
+        }
         var built = builder.Build();
         var bytes = built.Span.ToArray();
         built.Release();

@@ -56,7 +56,13 @@ internal static class ClusterFeatures
         };
         var version =
             (short)random.Between(FormatPlan.LowestVersion(plan), MetadataVersions.WithEligibleLeaders);
-        return plan.Nodes.Count == 1 && random.Chance(2, 3) ? plan : plan with
+
+        // A partition whose only replica is on the dead disk needs the operator's unclean election.
+        var disks = plan.Nodes[0].Disks;
+        Fault[] faults = disks.Count > 1 && plan.Faults.Count > 0
+            ? [new DeadDisk(plan.Nodes[0].Id, disks[^1], 2 * FormedMs) { AtMs = AnyTime(plan, random) }]
+            : [];
+        return plan.Nodes.Count == 1 && random.Chance(2, 3) ? plan : With(plan, faults) with
         {
             Format = admin.IsRash && random.Chance(1, 2)
                 ? (plan.Format ?? new FormatPlan()) with { MetadataVersion = version }

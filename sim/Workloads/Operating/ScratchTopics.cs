@@ -16,7 +16,7 @@ namespace Testbed.Sim.Workloads;
 internal sealed class ScratchTopics(AdminLine line)
 {
     private const int PartitionsMax = 3;
-    private const int ValueBytesMax = 1_000;
+    private const int ValueBytesMax = 400;
 
     /// <summary>The last two collide.</summary>
     private static ImmutableArray<string> Names { get; } = ["ops", "ops.a", "ops_a"];
@@ -135,15 +135,34 @@ internal sealed class ScratchTopics(AdminLine line)
             var data = new ProduceRequestPartitionProduceData
             {
                 Index = partition.Index,
-                Records = FillerBatch.Of(line.Client.Shard, Random, ValueBytesMax),
+                Records = FillerBatch.Of(line.Client.Shard, Random, ValueBytesMax, line.OneOf(1, 3, 4)),
             };
-            await line.SendTo<ProduceResponse>(partition.Leader.Value, new ProduceRequest
+            var request = new ProduceRequest
             {
                 Acks = 1,
                 TimeoutMs = AdminLine.TimeoutMs,
                 TopicData = [new() { TopicId = topic.Id, PartitionData = [data] }],
-            });
+            };
+            var response = await line.SendTo<ProduceResponse>(partition.Leader.Value, request);
+            if (response is { Responses: [{ PartitionResponses: [{ BaseOffset: > 0 } stored] }] }
+                && line.Slips())
+            {
+                await Trim(topic, partition, Random.Between(stored.BaseOffset / 2, stored.BaseOffset));
+            }
         }
+    }
+
+    /// <summary>
+    /// Deletes records, so that new and lagging replicas start at the leader's log start, often in a batch.
+    /// </summary>
+    private async EngineTask Trim(TopicImage topic, PartitionImage partition, long start)
+    {
+        var deletion = new DeleteRecordsRequestPartition { PartitionIndex = partition.Index, Offset = start };
+        await line.SendTo<DeleteRecordsResponse>(partition.Leader.Value, new DeleteRecordsRequest
+        {
+            Topics = [new() { Name = topic.Name, Partitions = [deletion] }],
+            TimeoutMs = AdminLine.TimeoutMs / 10,
+        });
     }
 
     private CreateTopicsRequestCreatableTopic NewTopic()
