@@ -34,6 +34,9 @@ internal sealed class FollowedPartition(
     /// </summary>
     public bool WasRequested { get; private set; }
 
+    /// <summary>When the partition last got records outside a fetch session.</summary>
+    public Instant ServedAt { get; set; }
+
     /// <summary>True when the log has no pending writes.</summary>
     public bool IsWritten => Log.WrittenEnd == Log.EndOffset;
 
@@ -110,8 +113,7 @@ internal sealed class FollowedPartition(
             var known = new EpochStart(
                 new LeaderEpoch(response.DivergingEpoch.Epoch), new Offset(
                     response.DivergingEpoch.EndOffset));
-            return await Truncate(
-                Log.Epochs.TruncationPoint(known, partition.HighWatermark, Log.EndOffset));
+            return await TruncateDiverged(known);
         }
         var records = MemoryMarshal.AsMemory(response.Records.Memory);
         if (BeginsEarlier(records.Span) is { } first
@@ -173,6 +175,23 @@ internal sealed class FollowedPartition(
             return await ResetLogTo(leader.Start, leader.Producers);
         }
         return Log.EndOffset <= leader.End || await Truncate(leader.End);
+    }
+
+    /// <summary>
+    /// Truncates to the leader's end of an epoch. If only deleted records remain, removes them too. After an
+    /// unclean election their epoch may be above that of the leader's next batch, which recovery takes for
+    /// damage.
+    /// </summary>
+    private async EngineTask<bool> TruncateDiverged(EpochStart known)
+    {
+        var isAllNewer = Log.Epochs.Starts is [var first, ..] && first.Epoch > known.Epoch;
+        if (!await Truncate(Log.Epochs.TruncationPoint(known, partition.HighWatermark, Log.EndOffset)))
+        {
+            return false;
+        }
+        var end = Log.EndOffset;
+        var hasRemains = isAllNewer && IsCurrent && Log.StartOffset == end && Log.SizeBytes > 0;
+        return !hasRemains || await ResetLogTo(end, Log.Producers.Below(end, node.Shard.Now));
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
@@ -29,6 +30,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     private Instant _specsBuiltAt;
     private bool _isPartial;    // the list omits partitions that must be fetched soon
     private bool _isWaiting;    // a fetch is in flight and may wait for replica.fetch.wait.max.ms
+    private bool _lacksSession;    // the leader has created no fetch session
     private bool _isRunning;
     private bool _isClosed;
 
@@ -216,7 +218,10 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     {
         var specs = new List<PartitionFetchSpec>(_partitions.Count);
         _isPartial = false;
-        foreach (var part in _partitions.Values)
+
+        // A session rotates its partitions. Without one, the first partitions could fill every response.
+        IEnumerable<FollowedPartition> parts = _partitions.Values;
+        foreach (var part in _lacksSession ? parts.OrderBy(static it => it.ServedAt) : parts)
         {
             if (part.IsThrottled && node.FollowerThrottle.IsExceeded)
             {
@@ -244,6 +249,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         {
             _specs = null;
         }
+        _lacksSession = response.SessionId == 0;
         var isAllTaken = true;
         foreach (var topic in response.Responses)
         {
@@ -257,6 +263,10 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
                 {
                     isAllTaken = false;
                     continue;
+                }
+                if (_lacksSession && result.Records.SizeBytes > 0)
+                {
+                    part.ServedAt = node.Shard.Now;
                 }
                 if (part.IsThrottled)
                 {

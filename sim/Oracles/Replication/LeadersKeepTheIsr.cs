@@ -106,6 +106,7 @@ internal sealed class LeadersKeepTheIsr(Cluster cluster) : IOracle
         foreach (var id in isr.Except(proposed))
         {
             var row = _rows[(node, leader.Name, id)];
+            row.StuckSince = Instant.Never;    // the follower may be back before the next look
             cluster.World.Trace.Mark(node, "follower-lagged");
             if (row.End >= leader.Log.EndOffset
                 || Now.MsSince(row.CaughtUpAt) + SlackMs < LagMs(cluster.Machine(node.Value)))
