@@ -4,7 +4,6 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Models.Histories;
 using Testbed.Node.Quorum;
-using Testbed.Node.Requests;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
