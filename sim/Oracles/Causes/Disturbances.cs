@@ -61,6 +61,7 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
 
     public bool HasHadDiskFault { get; private set; }
 
+    /// <summary>Whether the log of any topic starts above offset 0.</summary>
     public bool HasDeletedRecords { get; private set; }
 
     private Instant Now => cluster.World.Now;
@@ -146,7 +147,12 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
                 var isMove = change.Before?.LeaderEpoch != change.After.LeaderEpoch;
                 (ChangedAt, MovedAt) = (time, isMove ? time : MovedAt);
                 break;
-            case LogOpened or LeadershipBegan or FollowingBegan:
+            case LogOpened log:
+                ChangedAt = time;
+                HasDeletedRecords |=
+                    log.StartOffset > Offset.Zero && log.Partition.Topic != MetadataQuorum.Topic;
+                break;
+            case LeadershipBegan or FollowingBegan:
                 ChangedAt = time;
                 break;
             case LogStartMoved or SegmentsDeleted:

@@ -1,5 +1,6 @@
 using Testbed.Sim.Plans;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
 
@@ -16,7 +17,13 @@ internal static class ErrorCauses
     public static ErrorCause Of(ServedCall call, ErrorCode error, ClientPlan? client) =>
         call.Exchange.Policy.IsOfController ? OfControllers(call, error)
         : IsOfWorkload(call.Api, error, client) ? ErrorCause.Protocol
+        : error == ErrorCode.UnknownTopicId && CommitsToDeletedTopic(call) ? ErrorCause.Protocol
         : OfBrokers(error);
+
+    /// <summary>A member keeps the partitions of a deleted topic until its next rebalance.</summary>
+    private static bool CommitsToDeletedTopic(ServedCall call) =>
+        call.Request is OffsetCommitRequest commit
+        && commit.Topics.Exists(topic => call.Server.Node.View?.Knows(topic.TopicId) == false);
 
     private static ErrorCause OfControllers(ServedCall call, ErrorCode error) => error switch
     {
