@@ -21,6 +21,11 @@ public static class PartitionTransition
         Invariant.Assert(wanted.Leader == before.Leader);
         var next = Certain(before, wanted, rules);
         next = next with { Elr = EligibleLeaders.After(before, next, rules) };
+        if (!rules.HasElr && before.Isr.Concat(before.Elr).Any(next.Replicas.Contains))
+        {
+            // The empty ELR must not let the last leader pass replicas that have all records.
+            next = next with { LastKnownElr = [] };
+        }
         var choice = LeaderElection.Choose(next, rules with
         {
             Able = [.. rules.Able.Where(id => !rules.Unheard.Contains(id) || IsKept(before, next, id))],
