@@ -132,7 +132,9 @@ public sealed class World
         }
         EventCount++;
         Trace.Executed(in next);
+        next.Shard?.RunningIndex = next.Kind == SimEventKind.Network ? null : 0;
         Execute(in next);
+        next.Shard?.RunningIndex = null;
         Trace.StepDone(in next);
         return true;
     }

@@ -85,6 +85,20 @@ internal sealed class Knobs(IKnobChoice choice)
 
     // Requests and connections
 
+    public int RequestsPerTurn { get; } = choice.Of(Limits.RequestsPerTurn, 1, 2);
+
+    public int RequestsInFlight { get; } = choice.Of(Limits.RequestsInFlightPerConnection, 2, 4);
+
+    public long ReadAheadBytes { get; } = choice.Of(Limits.ReadAheadMaxBytes, 0, 2 * KiB);
+
+    public long UnsentBytes { get; } = choice.Of(Limits.UnsentMaxBytes, 0, 2 * KiB);
+
+    /// <summary>An upper bound for the Produce requests that wait for the disk.</summary>
+    public long UnwrittenProduceBytes { get; } = choice.Of(long.MaxValue, 0, 16 * KiB);
+
+    /// <summary>A full cache may evict a fetch session that has been idle this long.</summary>
+    public int IdleSessionMs { get; } = choice.Of(120_000, 600, 2_000);
+
     // The quorum, the controller and replication
 
     /// <summary>

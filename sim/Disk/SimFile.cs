@@ -22,7 +22,22 @@ internal sealed class SimFile(SimDisk disk, SimShard owner, FileNode node, strin
     public SimShard Owner => owner;
 
     /// <summary>False after the handle is closed.</summary>
-    public bool IsOpen { get; set; } = true;
+    public required bool IsOpen
+    {
+        get;
+        set
+        {
+            field = value;
+            if (value)
+            {
+                owner.OpenFiles.Add(this);
+            }
+            else
+            {
+                owner.OpenFiles.Remove(this);
+            }
+        }
+    }
 
     /// <summary>True once a loan has ended. A real file's descriptor could be closed by then.</summary>
     public bool IsReturned => _lentLength is not null && !IsOpen;
@@ -30,7 +45,7 @@ internal sealed class SimFile(SimDisk disk, SimShard owner, FileNode node, strin
     public IFileLoan Lend()
     {
         Invariant.Assert(IsOpen);
-        return new Loan(new SimFile(disk, owner, node, path) { _lentLength = Length });
+        return new Loan(new SimFile(disk, owner, node, path) { IsOpen = true, _lentLength = Length });
     }
 
     /// <summary>

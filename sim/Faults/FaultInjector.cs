@@ -30,6 +30,11 @@ public sealed class FaultInjector
             World.Trace.AddOracle(Holds);
         }
         var all = cluster.Plan.Faults.Concat(cluster.Plan.Faults.Select(static fault => fault.Companion));
+        Aims = new EventAims(this);
+        if (all.Any(static fault => fault is AtEvent))
+        {
+            Aims.Watch();
+        }
         foreach (var refused in all.OfType<RefusedProduce>())
         {
             World.Network.Refusals.Watch(refused.Node);
@@ -41,6 +46,8 @@ public sealed class FaultInjector
     internal World World => Cluster.World;
 
     internal MessageHolds Holds { get; }
+
+    internal EventAims Aims { get; }
 
     /// <summary>The time at which the workload and all faults end.</summary>
     internal Instant HealsAt => new Instant(0).PlusMs(Cluster.Plan.DurationMs);

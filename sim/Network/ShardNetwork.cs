@@ -15,6 +15,8 @@ internal sealed class ShardNetwork(SimNetwork network, SimNode node, SimShard sh
 
     public SimShard Shard => shard;
 
+    public int ConnectionCount => _connections.Count;
+
     public ListenResult Listen(NetworkAddress at, IConnectionHost host)
     {
         Invariant.Assert(at.Port is >= 0 and <= ushort.MaxValue);

@@ -10,10 +10,13 @@ namespace Testbed.Sim;
 /// </summary>
 internal sealed class SimNetworkShard(SimShard main, int index) : IShard
 {
-    private readonly Mailbox _posts = new(main, "shard-post", index);
-    private readonly Mailbox _toMain = new(main, "shard-to-main", index);
-    private readonly Mailbox _fromMain = new(main, "shard-from-main", index);
-    private readonly BufferPool _buffers = new(main.World.Options.RetainedBufferBytes, poison: true);
+    private readonly Mailbox _posts = new(main, "shard-post", index, runsOn: index);
+    private readonly Mailbox _toMain = new(main, "shard-to-main", index, runsOn: 0);
+    private readonly Mailbox _fromMain = new(main, "shard-from-main", index, runsOn: index);
+    private readonly BufferPool _buffers = new(main.World.Options.RetainedBufferBytes, poison: true)
+    {
+        AssertOwnShard = () => Invariant.Assert((main.RunningIndex ?? index) == index),
+    };
 
     public ShardId Id => main.Id with { Index = index };
 
@@ -66,7 +69,7 @@ internal sealed class SimNetworkShard(SimShard main, int index) : IShard
     /// <summary>
     /// Runs messages in order. Explorers treat it like a connection, and reorder it against all other work.
     /// </summary>
-    private sealed class Mailbox(SimShard main, string purpose, int index) : IWork
+    private sealed class Mailbox(SimShard main, string purpose, int index, int runsOn) : IWork
     {
         private const long UsualTicksMax = Instant.TicksPerMs / 10;
         private const long SlowTicksMax = 5 * Instant.TicksPerMs;    // the thread waits for a core
@@ -87,6 +90,10 @@ internal sealed class SimNetworkShard(SimShard main, int index) : IShard
             }
         }
 
-        public void Run(long token) => _messages.Dequeue()();
+        public void Run(long token)
+        {
+            main.RunningIndex = runsOn;
+            _messages.Dequeue()();
+        }
     }
 }

@@ -82,6 +82,14 @@ public sealed class SimShard : IShard
 
     internal World World { get; }
 
+    /// <summary>The index of the node's shard that runs now; null if none does, or a socket.</summary>
+    internal int? RunningIndex { get; set; }
+
+    /// <summary>The handles and loans of files that the process has not given back.</summary>
+    internal List<SimFile> OpenFiles { get; } = [];
+
+    internal int ConnectionCount => _network.ConnectionCount;
+
     /// <summary>No work of this shard runs before this time.</summary>
     internal Instant PausedUntil { get; set; }
 
@@ -146,6 +154,7 @@ public sealed class SimShard : IShard
         {
             return null;
         }
+        _buffers.AssertOwnShard = () => Invariant.Assert(RunningIndex is null or 0);
         _networkShards.Add(new SimNetworkShard(this, _networkShards.Count + 1));
         return _networkShards[^1];
     }

@@ -10,6 +10,7 @@ namespace Testbed.Sim.Plans;
 [JsonDerivedType(typeof(KeyedProducerPlan), "keyed-producer")]
 [JsonDerivedType(typeof(TopicLifePlan), "topic-life")]
 [JsonDerivedType(typeof(ConsumerPlan), "consumer")]
+[JsonDerivedType(typeof(RawRecordsPlan), "raw-records")]
 [JsonDerivedType(typeof(GroupMemberPlan), "group-member")]
 [JsonDerivedType(typeof(CarelessMemberPlan), "careless-member")]
 [JsonDerivedType(typeof(CarelessAdminPlan), "careless-admin")]

@@ -28,7 +28,7 @@ internal static class FaultCheck
     public static IEnumerable<string> Problems(Plan plan, Fault fault)
     {
         var fields = PlanText.FieldsOf(fault);
-        if (fault.Nodes.Count == 0 && fault is not AtCall)
+        if (fault.Nodes.Count == 0 && fault is not (AtCall or AtEvent))
         {
             yield return "names no node";
         }
@@ -92,6 +92,10 @@ internal static class FaultCheck
         if (fault is AtCall or { Companion: AtCall })
         {
             return fault is AtCall aimed ? aimed.ProblemIn(plan) : $"cannot start an {AtCall.Named} fault";
+        }
+        if (fault is AtEvent waiting)
+        {
+            return waiting.Problem;
         }
         var side = fault switch
         {

@@ -38,6 +38,7 @@ internal static class PlanCheck
     private static IEnumerable<string> Problems(Plan plan) =>
     [
         .. OfShape(plan), .. OfTopics(plan), .. OfClients(plan), .. OfFaults(plan),
+        .. RawRecordsPlan.Problems(plan),
         .. WorldCheck.Problems(plan), .. SettingsCheck.Problems(plan), .. TransactionCheck.Problems(plan),
         .. SecurityCheck.Problems(plan),
         .. plan.Format?.Problems(plan) ?? [],

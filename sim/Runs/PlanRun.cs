@@ -128,6 +128,7 @@ public sealed class PlanRun : IPlanRun
     private void ReadBack(Instant deadline)
     {
         var workers = IdsOf(static client => client is ProducerPlan or TunerPlan or TransactionalPlan);
+        workers.AddRange(IdsOf(static client => client is RawRecordsPlan));
         Converge(workers, _expected.Done.Contains, "a client did not finish its pending work", deadline);
         var churners = IdsOf(static client => client is ChurnerPlan);
         Converge(churners, _expected.Done.Contains, "a churner did not finish", deadline);
@@ -154,6 +155,7 @@ public sealed class PlanRun : IPlanRun
         {
             _oracles.OnRest();
             _expected.Judge();
+            NothingLeaks.Check(World);
         }
     }
 

@@ -17,6 +17,7 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
     // By user. Clients share them, because each instance hashes a SCRAM password 4,096 times.
     private readonly Dictionary<string, SaslCredentials> _credentials = [];
     private readonly List<CarelessIdentity> _identities = [];
+    private readonly Dictionary<string, RawLog[]> _rawLogs = [];    // by topic
 
     public void Start(ClientPlan client, IShard shard)
     {
@@ -92,6 +93,10 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
             var plan = new CommittedReaderPlan { Id = shard.Id.Node.Value, Topic = topic.Name };
             _ = new CommittedReaderProgram(Context(shard), expected.Topic(topic.Name), plan).ReadBack();
         }
+        else if (_rawLogs.ContainsKey(topic.Name))
+        {
+            _ = RawProgram(Context(shard), topic.Name).ReadBack();
+        }
         else if (topic.IsCompacted)
         {
             _ = new KeyedReader(Context(shard), expected.Topic(topic.Name)).Run();
@@ -111,6 +116,7 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
         CommittedReaderPlan plan =>
             new CommittedReaderProgram(Context(shard), expected.Topic(plan.Topic), plan).Follow(),
         CarelessPlan plan => new CarelessClient(Context(shard), plan, cluster.Plan, _identities).Run(),
+        RawRecordsPlan plan => RawProgram(Context(shard), plan.Topic).Run(plan),
         VersionChangerPlan plan => new VersionChangerProgram(Context(shard), plan).Run(),
         _ => throw new InvariantException($"client {client.Id} has an unknown kind of plan"),
     };
@@ -127,6 +133,13 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
             Configs = ImmutableSortedDictionary<string, string>.Empty.Add("cleanup.policy", "compact"),
         },
         new ClientHistory());
+
+    private RawRecordsProgram RawProgram(ClientContext client, string topic)
+    {
+        var indexes = Enumerable.Range(0, expected.Topic(topic).Plan.Partitions);
+        _rawLogs.TryAdd(topic, [.. indexes.Select(index => new RawLog(new TopicPartition(topic, index)))]);
+        return new RawRecordsProgram(client, new RawTopic(client, cluster, _rawLogs[topic]));
+    }
 
     private ClientContext Context(IShard shard, long requestTimeoutMs = RequestTimeoutMs) => new(
         shard,

@@ -26,8 +26,12 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
     /// <summary>The size of all rented and free buffers.</summary>
     internal long AllocatedBytes { get; private set; }
 
+    /// <summary>Set by the simulator. It fails if another shard uses this pool or its counts.</summary>
+    internal Action? AssertOwnShard { get; set; }
+
     public Lease Rent(int sizeBytes)
     {
+        AssertOwnShard?.Invoke();
         Invariant.Assert(sizeBytes >= 0);
         var bucket = BucketOf(sizeBytes);
         if (_free[bucket].TryPop(out var lease))

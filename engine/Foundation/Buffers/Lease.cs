@@ -11,7 +11,9 @@ public sealed class Lease
 {
     private readonly BufferPool? _pool;    // null for a borrowed buffer
     private readonly byte[] _bytes;
-    private int _holders;    // the reference count
+    private readonly Lease? _lender;       // set for a borrowed buffer, only in the simulator
+    private int _holders;                  // the reference count
+    private int _loans;                    // counted only in the simulator, where shards share a thread
 
     internal Lease(BufferPool pool, byte[] bytes)
     {
@@ -19,7 +21,8 @@ public sealed class Lease
         _bytes = bytes;
     }
 
-    private Lease(ILeaseLoan loan, byte[] bytes) => (Loan, _bytes, _holders) = (loan, bytes, 1);
+    private Lease(ILeaseLoan loan, byte[] bytes, Lease? lender) =>
+        (Loan, _bytes, _lender, _holders) = (loan, bytes, lender, 1);
 
     /// <summary>Set if the bytes are borrowed from another shard.</summary>
     public ILeaseLoan? Loan { get; }
@@ -47,6 +50,7 @@ public sealed class Lease
     public Lease Retain()
     {
         Invariant.Assert(_holders > 0);
+        _pool?.AssertOwnShard?.Invoke();
         _holders++;
         return this;
     }
@@ -54,9 +58,12 @@ public sealed class Lease
     public void Release()
     {
         Invariant.Assert(_holders > 0);
+        _pool?.AssertOwnShard?.Invoke();
         _holders--;
+        Invariant.Assert(_holders >= _loans);
         if (_holders == 0)
         {
+            _lender?._loans -= 1;
             _pool?.Return(this, _bytes);
             Loan?.OnReleased();
         }
@@ -66,7 +73,12 @@ public sealed class Lease
     /// Returns a lease of the same bytes for another shard, with its own reference count. Keep a reference to
     /// this lease until that shard reports the end of the loan.
     /// </summary>
-    public Lease Lend(ILeaseLoan loan) => new(loan, Bytes());
+    public Lease Lend(ILeaseLoan loan)
+    {
+        var counting = _pool?.AssertOwnShard is null ? null : this;
+        counting?._loans += 1;
+        return new(loan, Bytes(), counting);
+    }
 
     internal Lease Handed()
     {

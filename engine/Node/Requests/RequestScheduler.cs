@@ -23,7 +23,9 @@ internal sealed class RequestScheduler(IShard shard) : IWork
     private readonly Stack<WireWriter> _writers = new();
     private readonly Queue<Ticket> _toResume = new();
     private readonly SortedDictionary<long, Ticket> _heldBack = [];    // by ProduceTurn
-    private readonly long _backlogMaxBytes = shard.Memory.UnwrittenProduceBytes;
+    private readonly long _backlogMaxBytes =
+        long.Min(shard.Memory.UnwrittenProduceBytes, shard.Knobs.UnwrittenProduceBytes);
+
     private long _produceTurns;
     private long _backlogBytes;
     private bool _isBacklogFull;

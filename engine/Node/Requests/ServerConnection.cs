@@ -221,7 +221,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
             return;
         }
         _isStarting = true;
-        var left = Limits.RequestsPerTurn;
+        var left = _shard.Knobs.RequestsPerTurn;
         try
         {
             while (!IsClosed && !_isEnding && !IsMuted && !IsMoving && Scheduler.IsReady
@@ -309,9 +309,9 @@ internal sealed class ServerConnection : IConnectionSink, IWork
             return;
         }
         var isTooMuch = IsMuted || (_waiting.Count > 0 && (IsMoving || Bounds.Connections.IsTight))
-            || _waiting.Count + _started.Count >= Limits.RequestsInFlightPerConnection
-            || _waitingBytes > Limits.ReadAheadMaxBytes
-            || _connection.UnsentBytes > Limits.UnsentMaxBytes
+            || _waiting.Count + _started.Count >= _shard.Knobs.RequestsInFlight
+            || _waitingBytes > _shard.Knobs.ReadAheadBytes
+            || _connection.UnsentBytes > _shard.Knobs.UnsentBytes
             || (_waiting.Count > 0 && _waiting.Any(ServedApis.NeedsNoResponse));    // a close would drop it
         isTooMuch = !Memory.MayRead(wantsTo: !isTooMuch);
         if (isTooMuch && !_isReadingPaused)
@@ -329,7 +329,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     private bool TryAdmit(ApiKey next)
     {
-        _waitsForDrain = _connection.UnsentBytes > Limits.UnsentMaxBytes;
+        _waitsForDrain = _connection.UnsentBytes > _shard.Knobs.UnsentBytes;
         if (_waitsForDrain)
         {
             return false;

@@ -43,5 +43,13 @@ internal static class FetchPromiseRows
             "F9",
             "A fetch returns at least one whole batch if one is available.",
             "FetchSessionsTests"),
+        PromiseRow.Oracle(
+            "raw-response",
+            "In every version, Produce and Fetch accept what they must, and keep their sessions and limits.",
+            "RawTopic"),
+        PromiseRow.Oracle(
+            "raw-log",
+            "A log agrees with all acknowledgements, refusals and lookups, and stores no retry twice.",
+            "RawLog"),
     ];
 }

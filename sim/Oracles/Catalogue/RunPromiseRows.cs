@@ -14,6 +14,7 @@ internal static class RunPromiseRows
             "EngineFenceTests, HashTableWalksTests"),
         PromiseRow.Tests("H3", "Oracles report no violations for a correct engine.", "OracleSetTests"),
         PromiseRow.Tests("H4", "Runs reach the important rare branches.", "PlanRunTests"),
+        PromiseRow.Oracle("no-leak", "Rented buffers and open files do not pile up.", "NothingLeaks"),
         PromiseRow.Oracle("assertion", "No assertion in the code fails.", "World"),
         PromiseRow.Oracle(
             "no-exception",

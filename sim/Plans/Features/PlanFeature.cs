@@ -8,7 +8,9 @@ namespace Testbed.Sim.Plans;
 /// <summary>A part of generated plans that each seed switches on or off.</summary>
 /// <param name="Name">The name for --features. It also keys the feature's random stream.</param>
 /// <param name="OneIn">One in this many seeds has the feature.</param>
-/// <param name="AddTo">Returns the plan with the feature, or unchanged if the feature does not fit it.</param>
+/// <param name="AddTo">
+/// Returns the plan with the feature, or unchanged if the feature does not fit it.
+/// </param>
 internal sealed record PlanFeature(string Name, int OneIn, Func<Plan, Prng, Plan> AddTo)
 {
     public bool NeedsTransactions { get; init; }

@@ -43,6 +43,7 @@ internal static class PlanFeatures
         },
 
         // Producers and consumers
+        new("raw-records", OneIn: 5, RawRecordsDraw.AddTo) { Marks = [new("client.raw-session-used", 500)] },
 
         // Settings and limits
         new("only-churn", OneIn: 10, ChurnDraw.Replace) { NeedsTransactions = true },
@@ -60,6 +61,8 @@ internal static class PlanFeatures
         new(Shards, OneIn: 2, static (plan, _) => PlanDraw.WithShards(plan, ShardsMax)),
 
         // Faults
+        new("at-events", OneIn: 2, AimDraw.AtEvents) { Marks = [new("fault.at-event", 500)] },
+        new("at-timeouts", OneIn: 3, AimDraw.AtTimeouts),
         new("quiet", OneIn: 6, ClusterFeatures.Quiet),
     ];
 }

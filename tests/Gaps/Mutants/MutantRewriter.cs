@@ -32,8 +32,9 @@ internal static class MutantRewriter
     {
         var file = mutant.Place.SyntaxTree;
         var changed = Rewrite(file, [mutant]);
+        var member = mutant.Place.FirstAncestorOrSelf<MemberDeclarationSyntax>()!.Span;
         return room.ReplaceSyntaxTree(file, changed).GetSemanticModel(changed)
-            .GetDiagnostics(mutant.Place.FirstAncestorOrSelf<MemberDeclarationSyntax>()!.Span)
+            .GetDiagnostics(new(member.Start, member.Length + changed.Length - file.Length))
             .All(static problem => problem.Severity != DiagnosticSeverity.Error);
     }
 

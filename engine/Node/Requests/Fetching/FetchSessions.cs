@@ -12,7 +12,6 @@ namespace Testbed.Node.Requests.Fetching;
 /// </summary>
 public sealed class FetchSessions(int slots, Prng random)
 {
-    private const long EvictableAfterMs = 120_000;
     private const int NewSession = 0;
     private const int NoSession = -1;
     private const short FirstVersionWithTopicIds = 13;
@@ -24,6 +23,8 @@ public sealed class FetchSessions(int slots, Prng random)
 
     /// <summary>Limits the size of all sessions. A client without room sends full fetch requests.</summary>
     internal MemoryBudget Memory { get; init; } = MemoryBudget.Ample;
+
+    internal long EvictableAfterMs { get; init; } = Knobs.Usual.IdleSessionMs;
 
     /// <summary>
     /// Creates, updates or closes the request's session, and returns the partitions to read.

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Wire;
@@ -104,7 +105,7 @@ internal sealed class MainEnd : IConnection, IWork
         }
         if (_close is not null)
         {
-            _finished.AddRange(report.Requests);
+            Array.ForEach(report.Requests, static request => request.Borrowed.Buffer.Release());
             ReportLater();
         }
         else if (report.HasReceived)

@@ -159,8 +159,8 @@ internal sealed class SocketEnd(
     {
         var isTooMuch = _isMainPaused
             || _malformed is not null
-            || _lentCount >= Limits.RequestsInFlightPerConnection
-            || _lentBytes > Limits.ReadAheadMaxBytes;
+            || _lentCount >= shard.Knobs.RequestsInFlight
+            || _lentBytes > shard.Knobs.ReadAheadBytes;
         if (isTooMuch && !_isPaused)
         {
             socket.PauseReading();

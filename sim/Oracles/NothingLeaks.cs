@@ -1,0 +1,38 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Models.Histories;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Checks at the end of a run that buffers and open files have not piled up. A node never rests completely,
+/// so a few of each may be in use.
+/// </summary>
+internal static class NothingLeaks
+{
+    public const string PromiseId = "no-leak";
+
+    private const int InUseMax = 8;
+
+    public static void Check(World world)
+    {
+        foreach (var node in world.Nodes.Where(static node => node.View is not null))
+        {
+            var shard = node.Shard!;
+            var stored = node.Disks.SelectMany(static disk => FilesIn(disk.Tree.Root)).ToHashSet();
+            var spare = shard.OpenFiles.FindAll(file => !stored.Remove(file.Node));
+            var allowed = InUseMax + shard.ConnectionCount;
+            var problem = shard.LeakedLeases() > allowed ? $"{shard.LeakedLeases()} rented buffers"
+                : spare.Count > allowed ? $"{spare.Count} deleted or repeated files, such as {spare[0].Path},"
+                : null;
+            if (problem is not null)
+            {
+                var words = $"the node holds {problem} with {shard.ConnectionCount} connections";
+                world.Fail(new BrokenPromise(PromiseId, words), node.Id);
+            }
+        }
+    }
+
+    private static IEnumerable<DiskNode> FilesIn(DiskNode node) =>
+        node is DirectoryNode directory ? directory.Live.Values.SelectMany(FilesIn) : [node];
+}
