@@ -70,7 +70,14 @@ public sealed class DirectoryLock : IDisposable
         }
     }
 
-    public void Dispose() => _held.Dispose();
+    public void Dispose()
+    {
+        if (OperatingSystem.IsLinux() && !_held.IsClosed)
+        {
+            LinuxFiles.Unlock(_held);
+        }
+        _held.Dispose();
+    }
 
     /// <summary>
     /// Restores the lock file to its state before <see cref="Acquire"/>. Call this before unlocking;

@@ -61,6 +61,16 @@ internal static class LinuxFiles
     }
 
     /// <summary>
+    /// Releases the fcntl(2) lock. Closing is not enough, because a child process that is just starting
+    /// shares the open file. .NET releases the flock(2) lock itself.
+    /// </summary>
+    public static void Unlock(SafeFileHandle file)
+    {
+        var range = new FileRangeLock { Kind = FileRangeLock.None };
+        _ = LinuxCalls.LockRange(file, LinuxCalls.LockOfOpenFile, ref range);
+    }
+
+    /// <summary>
     /// Returns the id of the process that holds an fcntl(2) lock, the kind that Java uses, or null if none is
     /// known.
     /// </summary>
