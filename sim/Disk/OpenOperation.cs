@@ -43,7 +43,8 @@ internal sealed class OpenOperation(SimShard shard, SimDisk disk, DiskRequest re
 
     public override void Complete(IoStatus status)
     {
-        var file = status == IoStatus.Ok ? new SimFile(Disk, Shard, _found!, Request.Path) { IsOpen = true } : null;
+        var file =
+            status == IoStatus.Ok ? new SimFile(Disk, Shard, _found!, Request.Path) { IsOpen = true } : null;
         Result.Complete(new OpenedFile(status, file));
     }
 }

@@ -388,18 +388,6 @@ internal sealed class SimConnection : IConnection, IWork
         Shard.World.Push(Shard.World.Now, new SimEvent(Shard, this, step, SimEventKind.Network));
 }
 
-/// <summary>The state of one side of a connection.</summary>
-internal enum ConnectionState
-{
-    Open,
-
-    /// <summary>The connection has ended, but the sink has not been notified yet.</summary>
-    Closing,
-
-    /// <summary>The sink has been notified, or its node has crashed.</summary>
-    Closed,
-}
-
 /// <summary>The tokens of the events that a <see cref="SimConnection"/> schedules.</summary>
 internal static class ConnectionStep
 {

@@ -18,7 +18,7 @@ internal sealed record RawRecordsPlan : ClientPlan
             || configs?.GetValueOrDefault("retention.ms") != "-1"
             || configs.GetValueOrDefault("retention.bytes", "-1") != "-1"
             || plan.Clients.Any(other => other.Topic == client.Topic
-                && other is not (RawRecordsPlan or MoverPlan or ReassignerPlan))
+                && other is not (RawRecordsPlan or MoverPlan or ReassignerPlan or ReconfigurerPlan))
         select $"clients: {client.Id} needs a pauseMsMax of at least 1, and a topic with retention.ms -1 and "
-            + "no retention.bytes. Only raw-records, movers and reassigners may use that topic.";
+            + "no retention.bytes. Only raw-records, movers, reassigners and reconfigurers may use it.";
 }

@@ -85,13 +85,15 @@ public sealed class ExpectedState
 
     /// <summary>
     /// Whether there is no valid reason yet to evict a member of the group. Reasons are a fault, an admin
-    /// client that changes __consumer_offsets, static members, and mixed group protocols.
+    /// client that changes __consumer_offsets, static members, and mixed group protocols. Settings that
+    /// delay replication are another, because a member then waits long for each commit.
     /// </summary>
     internal bool IsUndisturbed(string group)
     {
         var members = _plan.Clients.OfType<GroupMemberPlan>().Where(one => one.Group == group).ToList();
         return _plan.Faults.All(fault => new Instant(0).PlusMs(fault.AtMs) > _world.Now)
             && !_plan.Clients.Any(static one => one is OperatorPlan && one.Topic == GroupCoordinator.Topic)
+            && _world.Trace.Strict?.Disturbances.IsTimely != false
             && members.TrueForAll(one => one.Instance is null && one.Protocol == members[0].Protocol);
     }
 

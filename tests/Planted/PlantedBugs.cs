@@ -26,7 +26,8 @@ internal static class PlantedBugs
     [
         .. PlantedQuorumBugs.All, .. PlantedReplicationBugs.All, .. PlantedGroupBugs.All,
         .. PlantedCoordinatorBugs.All,
-        .. PlantedTransactionBugs.All, .. PlantedSecurityBugs.All, .. PlantedShardBugs.All,
+        .. PlantedTransactionBugs.All, .. PlantedSecurityBugs.All, .. PlantedRequestBugs.All,
+        .. PlantedShardBugs.All,
         .. PlantedStrictBugs.All,
     ];
 

@@ -21,7 +21,7 @@ internal static class PlantedShardBugs
         ]),
 
         // The buffer of a request goes back to its network shard while the log still has to write from it.
-        new("shard-request-returned-early", ["S1", "L9"], [
+        new("shard-request-returned-early", ["assertion"], [
             new(Request, "OnReleased() =>", "OnReleased() { } public void Return() =>"),
             new(Exchange, "_frame.Buffer.Release();", "_frame.Buffer.Release(); Relayed?.Return();"),
         ]),

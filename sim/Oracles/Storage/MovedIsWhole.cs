@@ -30,7 +30,7 @@ public sealed class MovedIsWhole : IDiskWatcher
                 && other.Tree.FindDirectory(name) is { } left
                 && !world.Damage.Has(disk)
                 && !world.Damage.Has(other)
-               
+
                 && (Missing(left, moved) ?? Undeleted(name, new(other, left), new(disk, moved)))
                     is { } problem)
             {

@@ -2,7 +2,6 @@ using System;
 using System.Buffers.Binary;
 using Testbed.Compression;
 using Testbed.Foundation;
-using Testbed.Wire;
 using Testbed.Wire.Records;
 
 namespace Testbed.Sim.Workloads;

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Compression;
-using Testbed.Wire;
 using Testbed.Wire.Records;
 
 namespace Testbed.Sim.Workloads;

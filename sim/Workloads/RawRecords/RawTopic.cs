@@ -30,7 +30,7 @@ internal sealed class RawTopic(ClientContext client, Cluster cluster, IReadOnlyL
     public bool IsMoved => cluster.Plan.Clients.Any(one => one is MoverPlan && one.Topic == Name);
 
     public bool RemembersProducers =>
-        cluster.Plan.Nodes.All(static node => !node.Settings.ContainsKey("producer.id.expiration.ms"));
+        cluster.Plan.Nodes.All(static node => !node.Settings.ContainsKey(Plan.ProducerExpiration));
 
     public T Any<T>(IReadOnlyList<T> some) => some[Random.Below(some.Count)];
 

@@ -50,6 +50,7 @@ internal sealed class CoverageCommand(Output output)
             "dotnet", ["msbuild", project, "-t:SweepWithCoverage", "-nologo", "-v:m", "-tl:off"])
         {
             RedirectStandardOutput = true,
+            UseShellExecute = false,
             Environment = { ["ProgramCopy"] = copy.Folder, ["SweepFlags"] = flags },
         };
         using var process = Process.Start(start)!;

@@ -29,7 +29,7 @@ public static class KafkaUses
         {
             owner.BeginTransaction();
             using (var dependent = new DependentProducerBuilder<Null, string>(
-                Wrapper.Of(owner).Handle).Build())
+                ClientProxy.Of(owner).Handle).Build())
             {
                 dependent.ProduceAsync(First, new() { Value = value }).Wait();
             }
@@ -51,7 +51,7 @@ public static class KafkaUses
             admin.DescribeTopicsAsync(TopicCollection.OfTopicNames(["t"]))
                 .Result.TopicDescriptions[0].Partitions.Count,
             admin.ElectLeadersAsync(ElectionType.Preferred).Result.TopicPartitions.Count,
-            admin.DescribeClusterAsync().Result.ClusterId == Wrapper.Of(admin).ClusterId(Limit),
+            admin.DescribeClusterAsync().Result.ClusterId == ClientProxy.Of(admin).ClusterId(Limit),
             admin.Handle.IsInvalid);
     }
 
@@ -91,20 +91,20 @@ public static class KafkaUses
         public byte[] Serialize(string data, SerializationContext context) =>
             Serializers.Utf8.Serialize(data.ToUpperInvariant(), context);
     }
+}
 
-    /// <summary>Forwards by reflection, which no rewriter sees.</summary>
-    public class Wrapper : DispatchProxy
+/// <summary>Forwards by reflection, which no rewriter sees.</summary>
+public class ClientProxy : DispatchProxy
+{
+    private IClient? _inner;
+
+    public static IClient Of(IClient inner)
     {
-        private IClient? _inner;
-
-        public static IClient Of(IClient inner)
-        {
-            var wrapper = Create<IClient, Wrapper>();
-            ((Wrapper)wrapper)._inner = inner;
-            return wrapper;
-        }
-
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-            targetMethod!.Invoke(_inner, args);
+        var wrapper = Create<IClient, ClientProxy>();
+        ((ClientProxy)wrapper)._inner = inner;
+        return wrapper;
     }
+
+    protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
+        targetMethod!.Invoke(_inner, args);
 }

@@ -65,7 +65,7 @@ public sealed class DeterminismTests
 
     private static (ulong Hash, List<string> Lines) Trace(ulong seed)
     {
-        var run = new PlanRun(PlanDraw.Of(seed));
+        var run = new PlanRun(PlanDraw.OfSweep(seed));
         var lines = new List<string>();
         run.World.Trace.ReadLines(lines.Add, TraceDetail.Events);
         new SimulationGuard(isAloneInProcess: false).Run(run.Run);

@@ -17,17 +17,17 @@ public sealed class PlanCommandsTests
     [Fact]
     public async Task The_plan_of_a_seed_is_the_one_that_is_run()
     {
-        var plan = await Invocation.Run("sim", "plan", "--seed", "7", "--seconds", "2");
+        var plan = await Invocation.Run("sim", "plan", "--seed", "7");
         Assert.Equal((ExitCode.Ok, ""), (plan.ExitCode, plan.Error));
-        Assert.Equal(PlanText.Write(PlanDraw.Of(7, durationMs: 2_000)), plan.Text);
+        Assert.Equal(PlanText.Write(PlanDraw.OfSweep(7)), plan.Text);
 
         using var folder = new TemporaryFolder();
         var path = folder.PathOf("plan.json");
-        Assert.Empty((await Invocation.Run("sim", "plan", "--seed", "7", "--seconds", "2", "-o", path)).Text);
+        Assert.Empty((await Invocation.Run("sim", "plan", "--seed", "7", "-o", path)).Text);
         Assert.Equal(plan.Text, await File.ReadAllTextAsync(path));
 
         var replay = await Invocation.Run("sim", "replay", path);
-        var run = await Invocation.Run("sim", "run", "--seed", "7", "--seconds", "2");
+        var run = await Invocation.Run("sim", "run", "--seed", "7");
         Assert.Equal(run.Text.Split(" wall=")[0], replay.Text.Split(" wall=")[0]);
     }
 

@@ -1,0 +1,23 @@
+using System.Collections.Generic;
+
+namespace Testbed.Tests.Planted;
+
+/// <summary>Bugs on the request path that the client library never meets, or hides by a retry.</summary>
+internal static class PlantedRequestBugs
+{
+    private const string Sessions = "engine/Node/Requests/Fetching/FetchSessions.cs";
+
+    public static IReadOnlyList<PlantedBug> All { get; } =
+    [
+        new("forgotten-partition-fetched", ["raw-response"], [
+            new(Sessions, "session.Forget(new FetchKey(topic.Topic, topic.TopicId, partition));", ""),
+        ]),
+        new("lookup-skips-equal-timestamp", ["raw-log"], [
+            new("engine/Node/Requests/Reading/ListOffsetsHandler.cs",
+                "FindByTimestamp(part.Timestamp,", "FindByTimestamp(part.Timestamp + 1,"),
+        ]),
+        new("request-buffer-leaked", ["no-leak"], [
+            new("engine/Node/Requests/Exchange.cs", "_frame.Buffer.Release();", ""),
+        ]),
+    ];
+}

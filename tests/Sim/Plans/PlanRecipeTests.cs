@@ -1,0 +1,46 @@
+using System.Linq;
+using Testbed.Sim.Faults;
+using Testbed.Sim.Plans;
+using Testbed.Sim.Runs;
+using Xunit;
+
+namespace Testbed.Tests.Sim;
+
+public sealed class PlanRecipeTests
+{
+    [Fact]
+    public void Default_plans_are_valid_and_have_every_feature() => Assert.Equal(
+        PlanFeatures.All.Select(static feature => feature.Name).ToHashSet(),
+        Enumerable.Range(1, 300)
+            .SelectMany(static seed => PlanText.Read(PlanText.Write(PlanDraw.OfSweep((ulong)seed))).Features!)
+            .ToHashSet());
+
+    [Fact]
+    public void Without_features_a_seed_gives_its_basic_plan() =>
+        Assert.Equal(
+            PlanText.Write(PlanDraw.Of(7)), PlanText.Write(new PlanRecipe { Features = [] }.Draw(7)));
+
+    [Fact]
+    public void Features_respect_the_other_choices()
+    {
+        var recipe = new PlanRecipe { Mode = SearchMode.Edge, DurationMs = 1_000, ReplicasMax = 1 };
+        Assert.All(Enumerable.Range(1, 100).Select(seed => recipe.Draw((ulong)seed)), static plan =>
+        {
+            PlanCheck.Check(plan);
+            Assert.Equal((SearchMode.Edge, 1_000), (plan.Mode, plan.DurationMs));
+            Assert.All(plan.Topics, static topic => Assert.Equal(1, topic.Replicas));
+        });
+    }
+
+    [Theory]
+    [InlineData((int)EventOrigin.State, (int)EventEffect.Kill, "fault.process-crash")]
+    [InlineData((int)EventOrigin.Message, (int)EventEffect.Pause, "fault.pause")]
+    [InlineData((int)EventOrigin.Disk, (int)EventEffect.Fail, "fault.io-error-once")]
+    public void An_aimed_fault_strikes_once(int source, int effect, string mark)
+    {
+        var fault = new AtEvent((EventOrigin)source, 1, (EventEffect)effect, false, 0, 100);
+        var run = new PlanRun(PlanDraw.Of(1, durationMs: 1_000) with { Faults = [fault] });
+        Assert.Null(run.Run().Violation);
+        Assert.Equal(1, run.World.Trace.Marks[mark]);
+    }
+}
