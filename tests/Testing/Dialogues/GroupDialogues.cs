@@ -206,6 +206,21 @@ internal static class GroupDialogues
             t.Sleep(4_000);
             t.Read(c, 2);
         },
+        ["a late poll is logged without a further poll"] = t =>
+        {
+            t.Fill(1);
+            var isLogged = false;
+            var c = t.Consumer<string, string>(
+                b => b.SetLogHandler((_, line) => isLogged |= line.Facility == "MAXPOLL"),
+                "log_level=4", "session.timeout.ms=2000", "max.poll.interval.ms=2000");
+            c.Subscribe("t");
+            t.Read(c);
+            for (var i = 0; i < 100 && !isLogged; i++)
+            {
+                t.Sleep(200);
+            }
+            t.Say(isLogged);
+        },
         ["a commit that comes too late"] = t =>
         {
             t.Fill(2);

@@ -41,6 +41,15 @@ internal sealed class ClientNotices(ClientLink link)
         }
     }
 
+    /// <summary>As in librdkafka, the handler runs even if the service no longer polls.</summary>
+    public void Log(SyslogLevel level, string facility, string words)
+    {
+        if (_onLog is not null && link.Settings.Number("log_level", (int)SyslogLevel.Info) >= (int)level)
+        {
+            link.Process.Spawn(() => Catch(() => _onLog(new(link.Name, level, facility, words))));
+        }
+    }
+
     /// <summary>Runs a handler on the calling fiber. Returns false if it has thrown.</summary>
     public bool Run(Action handler)
     {
@@ -71,11 +80,7 @@ internal sealed class ClientNotices(ClientLink link)
         }
         _reportedAt[broker] = link.Shard.Now;
         var words = $"{broker}: Connect to {broker} failed";
-        if (_onLog is not null
-            && link.Settings.Number("log_level", (int)SyslogLevel.Info) >= (int)SyslogLevel.Error)
-        {
-            link.Process.Spawn(() => Catch(() => _onLog(new(link.Name, SyslogLevel.Error, "FAIL", words))));
-        }
+        Log(SyslogLevel.Error, "FAIL", words);
         Report(Errors.Of(ErrorCode.Local_Transport, words));
         var all = link.Cluster.Options.Bootstrap;
         if (all.All(_reportedAt.ContainsKey))

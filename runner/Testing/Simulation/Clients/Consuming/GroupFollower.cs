@@ -159,8 +159,9 @@ internal sealed class GroupFollower
     {
         if (_membership.Member.IsInGeneration && !_mustLeave)
         {
-            _session.Fail(
-                Errors.Of(ErrorCode.Local_MaxPollExceeded, "Application maximum poll interval exceeded"));
+            const string Words = "Application maximum poll interval exceeded";
+            _session.Link.Notices.Log(SyslogLevel.Warning, "MAXPOLL", $"{Words}: leaving group");
+            _session.Fail(Errors.Of(ErrorCode.Local_MaxPollExceeded, Words));
             (_isExpelled, _awaitsConsume) = (true, true);
             _ = _membership.Leave("the consumer has not polled within max.poll.interval.ms");
             _news.WakeAll();
