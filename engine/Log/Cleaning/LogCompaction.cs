@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
@@ -10,6 +11,7 @@ namespace Testbed.Log;
 /// </summary>
 public sealed class LogCompaction : ISegmentSwapper
 {
+    private readonly List<SegmentPin> _pins = [];    // of the running compaction
     private readonly IShard _shard;
     private readonly PartitionLog _log;
     private readonly LogStore _store;
@@ -115,13 +117,12 @@ public sealed class LogCompaction : ISegmentSwapper
     private async EngineTask<CleanOutcome> RunPinned(
         CleanableRange range, CleanSettings settings, RemovalRule removal)
     {
-        var holds = new List<SegmentPin>();
         var sources = new List<CleanSource>();
         var beyond = new List<AbortedTransaction>();
         var status = IoStatus.Ok;
         foreach (var segment in _store.Segments.ToList())
         {
-            holds.Add(new SegmentPin(_store.Cache, segment));
+            _pins.Add(new SegmentPin(_store.Cache, segment));
             status = status == IoStatus.Ok ? await _log.Loader.LoadProven(segment) : status;
             if (status == IoStatus.Ok)
             {
@@ -139,8 +140,14 @@ public sealed class LogCompaction : ISegmentSwapper
                 Removal = removal,
             }, settings)
             : new CleanOutcome { Status = CleanStatus.DiskFailed, Io = status, Reason = "cannot be read" };
-        holds.ForEach(static hold => hold.Release());
+        Unpin(static _ => true);
         return outcome;
+    }
+
+    private void Unpin(Predicate<SegmentPin> isDone)
+    {
+        _pins.FindAll(isDone).ForEach(static pin => pin.Release());
+        _pins.RemoveAll(isDone);
     }
 
     bool ISegmentSwapper.TryClaim(IReadOnlyList<Offset> oldBases)
@@ -174,6 +181,7 @@ public sealed class LogCompaction : ISegmentSwapper
             FirstTimestampMs = cleaned.FirstTimestampMs,
             ModifiedMs = modifiedMs,
         });
+        Unpin(pin => pin.Segment.BaseOffset < end);    // a deleted file takes space as long as it is open
         _store.SetMayHaveAborted(cleaned.Base, cleaned.Aborted.Count > 0);
         foreach (var old in oldBases)
         {
