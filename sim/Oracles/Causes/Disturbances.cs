@@ -155,8 +155,9 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
             case LeadershipBegan or FollowingBegan:
                 ChangedAt = time;
                 break;
-            case LogStartMoved or SegmentsDeleted:
-                HasDeletedRecords |= LogFacts.PartitionOf(happened)?.Topic != MetadataQuorum.Topic;
+            case LogStartMoved { Partition.Topic: not MetadataQuorum.Topic }:
+            case SegmentsDeleted { Partition.Topic: not MetadataQuorum.Topic }:
+                HasDeletedRecords = true;
                 break;
             default:
                 break;

@@ -50,7 +50,9 @@ internal static class ErrorCauses
         ErrorCode.InvalidReplicationFactor => ErrorCause.Fault,
         ErrorCode.KafkaStorageError or ErrorCode.CorruptMessage => ErrorCause.DiskFault,
         ErrorCode.OffsetOutOfRange => ErrorCause.Deletion | Unrest,
-        ErrorCode.OutOfOrderSequenceNumber => ErrorCause.FailedProduce | ErrorCause.Fault,
+
+        // The response that refuses the preceding batch may still wait for another partition.
+        ErrorCode.OutOfOrderSequenceNumber => ErrorCause.FailedProduce | ErrorCause.Limit | Unrest,
 
         // The fetch that a follower interrupts may arrive after the one that has closed its session.
         ErrorCode.FetchSessionIdNotFound => ErrorCause.EarlierFault | ErrorCause.Limit | ErrorCause.Change,

@@ -186,9 +186,12 @@ internal sealed class PermissionProbes(
         return response;
     }
 
-    /// <summary>Only the coordinator checks the topics of an OffsetFetch.</summary>
+    /// <summary>
+    /// Only the coordinator checks the topics of an OffsetFetch. A disabled protocol is refused first.
+    /// </summary>
     private static bool IsUndecided(ApiKey api, ErrorCode error) =>
-        error == ErrorCode.RequestTimedOut || (api == ApiKey.OffsetFetch && !IsDenial(error));
+        error is ErrorCode.RequestTimedOut or ErrorCode.UnsupportedVersion
+        || (api == ApiKey.OffsetFetch && !IsDenial(error));
 
     private static bool IsDenial(ErrorCode error) =>
         error is ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed
