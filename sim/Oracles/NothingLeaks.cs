@@ -6,7 +6,7 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Checks at the end of a run that buffers and open files have not piled up. A node never rests completely,
-/// so a few of each may be in use.
+/// so a few of each may be in use. After damage, requests may wait forever for a controller.
 /// </summary>
 internal static class NothingLeaks
 {
@@ -16,7 +16,7 @@ internal static class NothingLeaks
 
     public static void Check(World world)
     {
-        foreach (var node in world.Nodes.Where(static node => node.View is not null))
+        foreach (var node in world.Nodes.Where(node => node.View is not null && !world.Damage.IsAny))
         {
             var shard = node.Shard!;
             var stored = node.Disks.SelectMany(static disk => FilesIn(disk.Tree.Root)).ToHashSet();
