@@ -35,6 +35,8 @@ public sealed class FewDescriptorsTests
         await producer.GetsAcknowledged(10_000);
         idle.ForEach(static one => one.Dispose());
 
+        // The broker may reject a client until it has accepted the closed connections of its backlog.
+        (await ClientProgram.Run(Clients.KcatCommand(broker, "-L", "-E", "-m", "60"))).Succeeded(broker);
         await producer.FindsEverything();
         await Topics.Create(broker, "later", 8);
         Assert.Contains("ulimit -n", broker.Log);
