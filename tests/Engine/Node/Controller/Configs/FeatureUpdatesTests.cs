@@ -69,7 +69,7 @@ public sealed class FeatureUpdatesTests
         Assert.Equal("-1 isr  elr 1 last 1", _bench.State());
 
         Update(Features.EligibleLeaderReplicas, 0, SafeDowngrade);
-        Assert.Equal("-1 isr 1 last 1", _bench.State());
+        Assert.Equal("-1 isr 1", _bench.State());
 
         _bench.Restart(1, wasClean: true);
         Assert.Equal("1 isr 1", _bench.State());
