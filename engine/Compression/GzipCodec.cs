@@ -25,6 +25,7 @@ internal static class GzipCodec
     private const byte FlagName = 8;
     private const byte FlagComment = 16;
     private const byte FlagsReserved = 0xE0;
+    private const byte SystemUnix = 3;
 
     /// <summary>A gzip member with one empty fixed-Huffman block, and the OS field set to unknown.</summary>
     private static ReadOnlySpan<byte> EmptyMember =>
@@ -50,9 +51,14 @@ internal static class GzipCodec
             output.Append(EmptyMember);    // GZipStream writes nothing for empty input
             return;
         }
-        using var gzip = new GZipStream(
-            new ByteBufferStream(output), new ZLibCompressionOptions { CompressionLevel = level });
-        gzip.Write(input);
+        var start = output.Length;
+        using (var gzip = new GZipStream(
+            new ByteBufferStream(output), new ZLibCompressionOptions { CompressionLevel = level }))
+        {
+            gzip.Write(input);
+        }
+        // zlib names the system that it runs on, which would give a simulated run another hash.
+        output.Patchable[start + HeaderBytes - 1] = SystemUnix;
     }
 
     private static DecompressStatus DecompressMember(

@@ -16,5 +16,5 @@ public readonly record struct LeaderEpoch(int Value) : IComparable<LeaderEpoch>
     public static bool operator <=(LeaderEpoch left, LeaderEpoch right) => left.Value <= right.Value;
     public static bool operator >=(LeaderEpoch left, LeaderEpoch right) => left.Value >= right.Value;
 
-    public override string ToString() => Value.ToString();
+    public override string ToString() => $"{Value}";
 }

@@ -5,5 +5,5 @@ public readonly record struct NodeId(int Value)
 {
     public static NodeId None => new(-1);
 
-    public override string ToString() => Value.ToString();
+    public override string ToString() => $"{Value}";
 }

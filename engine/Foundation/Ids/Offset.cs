@@ -24,5 +24,5 @@ public readonly record struct Offset(long Value) : IComparable<Offset>
     public static Offset Min(Offset left, Offset right) => left < right ? left : right;
     public static Offset Max(Offset left, Offset right) => left > right ? left : right;
 
-    public override string ToString() => Value.ToString();
+    public override string ToString() => $"{Value}";
 }

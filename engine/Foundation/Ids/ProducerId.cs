@@ -9,5 +9,5 @@ public readonly record struct ProducerId(long Value)
 
     public bool IsNone => Value < 0;
 
-    public override string ToString() => Value.ToString();
+    public override string ToString() => $"{Value}";
 }

@@ -37,7 +37,7 @@ public static class SettingDocumentation
     {
         var texts = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         var name = "";
-        foreach (var row in rows.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        foreach (var row in rows.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries))
         {
             if (!row.StartsWith(Indent, StringComparison.Ordinal))
             {

@@ -17,7 +17,7 @@ internal sealed class SettingSynonymTable
     {
         var byTopicSetting = ImmutableSortedDictionary
             .CreateBuilder<string, IReadOnlyList<SettingSynonym>>(StringComparer.Ordinal);
-        foreach (var row in rows.Split('\n'))
+        foreach (var row in rows.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries))
         {
             var columns = row.Split(' ');
             byTopicSetting.Add(columns[0], Array.ConvertAll(columns[1].Split(','), SettingSynonym.Parse));

@@ -19,7 +19,7 @@ public sealed class SettingTable
             .CreateBuilder<string, SettingDefinition>(StringComparer.Ordinal);
         foreach (var text in texts)
         {
-            foreach (var row in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+            foreach (var row in text.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries))
             {
                 var definition = Read(row.Split(' ', StringSplitOptions.RemoveEmptyEntries));
                 byName.Add(definition.Name, definition);

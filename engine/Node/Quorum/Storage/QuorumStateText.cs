@@ -29,7 +29,7 @@ public static class QuorumStateText
     /// </summary>
     public static ElectionState? TryParse(string text)
     {
-        var fields = Fields(text);
+        var fields = Fields(WithAsciiMinus(text));
         if (fields is null
             || !TryNumber(fields, "data_version", out var version)
             || !TryNumber(fields, "leaderId", out var leader)
@@ -52,6 +52,13 @@ public static class QuorumStateText
             IsNewcomer = fields.ContainsKey("isNewcomer"),
         };
     }
+
+    /// <summary>
+    /// Earlier releases wrote the minus sign of the process's culture. That can be U+2212, and can have marks
+    /// for the direction of writing around it.
+    /// </summary>
+    private static string WithAsciiMinus(string text) =>
+        string.Concat(text.Replace('\u2212', '-').Split('\u061C', '\u200E', '\u200F'));
 
     private static bool TryNumber(SortedDictionary<string, string> fields, string name, out int number)
     {
