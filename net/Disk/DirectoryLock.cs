@@ -24,8 +24,14 @@ public sealed class DirectoryLock : IDisposable
     public const string FileName = ".lock";
 
     private const int ProcessIdMaxBytes = 16;
-    private const int LockedErrno = 11;
-    private const int WindowsSharingViolation = unchecked((int)0x80070020);
+
+    /// <summary>The HResult of a file that is locked: ERROR_SHARING_VIOLATION or EWOULDBLOCK.</summary>
+    private static readonly int Locked =
+        OperatingSystem.IsWindows() ? unchecked((int)0x80070020) : OperatingSystem.IsLinux() ? 11 : 35;
+
+    /// <summary>Windows must keep out only writers, so that the file can be read and deleted.</summary>
+    private static readonly FileShare Exclusive =
+        OperatingSystem.IsWindows() ? FileShare.Read | FileShare.Delete : FileShare.None;
 
     private readonly string _file;
     private readonly SafeFileHandle _held;
@@ -46,7 +52,7 @@ public sealed class DirectoryLock : IDisposable
         try
         {
             var isNew = !File.Exists(name);
-            handle = File.OpenHandle(name, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            handle = File.OpenHandle(name, FileMode.OpenOrCreate, FileAccess.ReadWrite, Exclusive);
             if (OperatingSystem.IsLinux() && !LinuxFiles.TryLock(handle))
             {
                 handle.Dispose();
@@ -59,7 +65,7 @@ public sealed class DirectoryLock : IDisposable
             var acquired = new DirectoryLock(name, handle, isNew ? null : before);
             return new DirectoryLockResult(LockStatus.Acquired, acquired, 0, "");
         }
-        catch (IOException error) when (error.HResult is LockedErrno or WindowsSharingViolation)
+        catch (IOException error) when (error.HResult == Locked)
         {
             return new DirectoryLockResult(LockStatus.HeldByOther, null, OwnerOf(name), error.Message);
         }
@@ -106,14 +112,12 @@ public sealed class DirectoryLock : IDisposable
     /// </summary>
     private static int OwnerOf(string name)
     {
-        if (!OperatingSystem.IsLinux())
-        {
-            return 0;
-        }
         try
         {
-            using var handle = LinuxFiles.OpenToRead(name);
-            if (LinuxFiles.LockHolderOf(handle) is { } holder)
+            using var handle = OperatingSystem.IsLinux()
+                ? LinuxFiles.OpenToRead(name)
+                : File.OpenHandle(name, share: FileShare.ReadWrite | FileShare.Delete);
+            if (OperatingSystem.IsLinux() && LinuxFiles.LockHolderOf(handle) is { } holder)
             {
                 return holder;    // Kafka writes no id, so the id in the file may be stale
             }

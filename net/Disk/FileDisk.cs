@@ -50,7 +50,8 @@ public sealed class FileDisk : IDisk, IWork
     /// Identifies the volume's mount. It is read on first use, because the directory may be created after
     /// this object.
     /// </summary>
-    public string MountId => field ??= _portable ? "" : MountIdentity.Of(Name);
+    public string MountId => field ??=
+        !_portable && MountIdentity.Of(Name) is [_, ..] id ? id : IsTemporary ? MountIdentity.Lasting : "";
 
     /// <summary>
     /// Whether file names are case-insensitive. Detected on first use from existing entries.
@@ -176,12 +177,15 @@ public sealed class FileDisk : IDisk, IWork
     {
         // The id includes the inode of the .kept-numbers file, so create that file first.
         _kept ??= new KeptNumbers(this);
-        return EnqueueName(() => _portable ? "" : FilesIdentity.Of(Name), null);
+        return EnqueueName(() => _portable || !OperatingSystem.IsLinux() ? "" : FilesIdentity.Of(Name), null);
     }
 
     public IKeptNumber Keep(string name) => (_kept ??= new KeptNumbers(this)).Keep(name);
 
     public EngineOp<DiskSpace> Space() => EnqueueName(_names.Space, null);
+
+    /// <summary>Whether the data is needed only while this process runs.</summary>
+    internal bool IsTemporary { get; init; }
 
     internal void StoreNumbers() => _kept?.Store();
 

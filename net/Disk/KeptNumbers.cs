@@ -44,7 +44,7 @@ internal sealed class KeptNumbers : IDisposable
         try
         {
             var path = Path.Combine(disk.Name, FileName);
-            if (FilesIdentity.IsCopiedInto(path))
+            if (OperatingSystem.IsLinux() && FilesIdentity.IsCopiedInto(path))
             {
                 // Create the new file while the old file exists, so that it gets a different inode. The
                 // changed inode tells the broker that the directory was restored from a copy.

@@ -229,13 +229,13 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
             }
             try
             {
-                if (portable)
-                {
-                    RandomAccess.FlushToDisk(handle);
-                }
-                else
+                if (!portable && OperatingSystem.IsLinux())
                 {
                     LinuxFiles.SyncData(handle);
+                }
+                else if (!disk.IsTemporary)    // a flush on macOS can outlast a test's election timeout
+                {
+                    RandomAccess.FlushToDisk(handle);
                 }
                 return new IoResult(IoStatus.Ok);
             }

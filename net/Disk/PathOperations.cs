@@ -235,7 +235,7 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
     /// </summary>
     private SafeFileHandle? OpenToSync(string path)
     {
-        if (!portable)
+        if (!portable && OperatingSystem.IsLinux())
         {
             return LinuxFiles.OpenToRead(OfDirectory(path));
         }
@@ -245,7 +245,7 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
     /// <summary>Syncs a directory, so that its entries survive a power failure.</summary>
     private void Sync(SafeFileHandle? directory)
     {
-        if (directory is null)
+        if (directory is null || !OperatingSystem.IsLinux())
         {
             return;
         }

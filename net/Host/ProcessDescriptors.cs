@@ -23,14 +23,13 @@ public static class ProcessDescriptors
     {
         // Since Linux 6.2 the directory's size is the count. Listing it costs two calls for each descriptor.
         if (OperatingSystem.IsLinux()
-            && LinuxCalls.Status(LinuxCalls.CurrentDirectory, Own, 0, LinuxCalls.FileSize, out var it) == 0
-            && it.Size > 0)
+            && LinuxFiles.StatusOf(Own, LinuxCalls.FileInode | LinuxCalls.FileSize) is { Size: > 0 } it)
         {
             return it.Size;
         }
         try
         {
-            return Directory.EnumerateFileSystemEntries(Own).Count();
+            return OperatingSystem.IsLinux() ? Directory.EnumerateFileSystemEntries(Own).Count() : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -44,7 +43,7 @@ public static class ProcessDescriptors
     /// </summary>
     public static bool AreFree(int count)
     {
-        if (Max is not { } max)
+        if (!OperatingSystem.IsLinux() || Max is not { } max)
         {
             return true;
         }

@@ -50,19 +50,25 @@ public sealed class ShardHost : IShard
     public ShardHost(ShardOptions options)
     {
         Id = options.Id;
+        BootId = MachineBoot.Id is "" && options.IsTemporary ? "temporary" : MachineBoot.Id;
         Trace = options.Trace;
         _memory = options.Memory;
         _buffers = new(Math.Min(options.RetainedBufferBytesMax, _memory.CacheBytes), poison: false);
         _seed = BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         Descriptors = new Descriptors(options.Portable);
-        _poller = options.Portable ? new SelectPoller() : new EpollPoller();
+        _poller = options.Portable ? new SelectPoller()
+            : OperatingSystem.IsLinux() ? new EpollPoller()
+            : throw new PlatformNotSupportedException("Set ShardOptions.Portable to true outside Linux.");
         _network = new SocketNetwork(this, _poller, options);
         _networkShards = new NetworkShards(this, options);
         _heap = new HeapWatch(_memory, () => _buffers.AllocatedBytes + _networkShards.BufferBytes);
         _disks = new FileDisk[options.LogDirectories.Count];
         for (var i = 0; i < _disks.Length; i++)
         {
-            _disks[i] = new FileDisk(this, options.LogDirectories[i], options.Portable);
+            _disks[i] = new FileDisk(this, options.LogDirectories[i], options.Portable)
+            {
+                IsTemporary = options.IsTemporary,
+            };
         }
     }
 
@@ -84,7 +90,7 @@ public sealed class ShardHost : IShard
 
     public long WallMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
-    public string BootId => MachineBoot.Id;
+    public string BootId { get; }
 
     public int CoreCount => Environment.ProcessorCount;
 

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Net.Sockets;
 using Testbed.Foundation;
 
 namespace Testbed.Net;
@@ -25,6 +26,15 @@ public sealed record ShardOptions
 
     /// <summary>True to send and receive with Pipelines.Sockets.Unofficial, on the thread pool.</summary>
     public bool UsesPipelines { get; init; }
+
+    /// <summary>
+    /// True if the data is needed only while this process runs, as in a test. No reboot or remount can then
+    /// lie between two starts, even if the system has no ids to prove that.
+    /// </summary>
+    internal bool IsTemporary { get; init; }
+
+    /// <summary>Hands a listener the socket that has reserved its port, or null.</summary>
+    internal Func<int, Socket?>? TakeReserved { get; init; }
 
     /// <summary>The heap's limit, from the runtime's settings, the container or the machine.</summary>
     internal MemoryBudget Memory { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);

@@ -1,9 +1,11 @@
 using System;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Testbed.Net;
 
 /// <summary>Finds the Btrfs file system and subvolume of a directory; see ioctl_btrfs(2).</summary>
+[SupportedOSPlatform("linux")]
 internal static class Btrfs
 {
     private const int InformationBytes = 1024;    // struct btrfs_ioctl_fs_info_args

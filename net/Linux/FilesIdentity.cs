@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.IO;
+using System.Runtime.Versioning;
 using Testbed.Node.Boot;
 
 namespace Testbed.Net;
@@ -11,6 +12,7 @@ namespace Testbed.Net;
 /// the broker keeps updating its log end offsets. Tools such as rsync skip an unchanged meta.properties but
 /// replace that file.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal static class FilesIdentity
 {
     private const uint Wanted = LinuxCalls.FileInode | LinuxCalls.FileTimes;

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 
 namespace Testbed.Net;
@@ -8,6 +9,7 @@ namespace Testbed.Net;
 /// The Linux system calls that .NET does not expose; see section 2 of the manual pages. A failed call returns
 /// -1 (or an invalid handle) and sets errno. Only posix_fadvise returns its error number instead.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal static partial class LinuxCalls
 {
     public const int EpollCloseOnExec = 0x80000;

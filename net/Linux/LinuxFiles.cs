@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 
 namespace Testbed.Net;
@@ -9,6 +10,7 @@ namespace Testbed.Net;
 /// Wraps the Linux file calls that .NET does not expose. Failures are IOExceptions with errno as HResult.
 /// ENOENT is a DirectoryNotFoundException instead.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal static class LinuxFiles
 {
     public static void SyncData(SafeFileHandle file)

@@ -1,6 +1,7 @@
 using System;
 using System.Globalization;
 using System.IO;
+using System.Runtime.Versioning;
 
 namespace Testbed.Net;
 
@@ -15,6 +16,9 @@ namespace Testbed.Net;
 /// </remarks>
 internal static class MountIdentity
 {
+    /// <summary>The id of a volume that stays mounted as long as its data is needed.</summary>
+    public const string Lasting = $"{OfMount}lasting";
+
     private const string OfMount = "mount-";
 
     private static ReadOnlySpan<string> FileSystems => new[] { "ext4", "xfs", "f2fs" };
@@ -33,9 +37,9 @@ internal static class MountIdentity
     /// </summary>
     public static string Of(string directory)
     {
-        const uint Wanted = LinuxCalls.FileInode | LinuxCalls.FileUniqueMount;
         if (!OperatingSystem.IsLinux()
-            || LinuxFiles.StatusOf(directory, Wanted) is not { } status
+            || LinuxFiles.StatusOf(directory, LinuxCalls.FileInode | LinuxCalls.FileUniqueMount)
+                is not { } status
             || MayBeZfs(directory))
         {
             return "";
@@ -62,6 +66,7 @@ internal static class MountIdentity
         }
     }
 
+    [SupportedOSPlatform("linux")]
     private static FileStatus? InSysfs(string directory, in FileStatus status)
     {
         if (DeviceOf(status) is not { } device)

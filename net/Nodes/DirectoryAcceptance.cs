@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.Runtime.Versioning;
 using Testbed.Node.Boot;
 
 namespace Testbed.Net;
@@ -41,6 +42,7 @@ public static class DirectoryAcceptance
     /// Evicts all files from the page cache. Syncs each file first, because the kernel does not evict dirty
     /// pages.
     /// </summary>
+    [SupportedOSPlatform("linux")]
     private static void EvictFromPageCache(string directory)
     {
         foreach (var path in Directory.EnumerateFiles(directory, "*", SearchOption.AllDirectories))

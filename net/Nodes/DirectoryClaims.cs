@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Runtime.Versioning;
 using Testbed.Node.Boot;
 
 namespace Testbed.Net;
@@ -96,6 +97,7 @@ internal sealed class DirectoryClaims
     /// Syncs all ancestors of a new log directory, so that its path survives a power failure. This includes
     /// existing ancestors, because an earlier start may have created them and then crashed.
     /// </summary>
+    [SupportedOSPlatform("linux")]
     private static void SyncNames(string directory)
     {
         for (var parent = Path.GetDirectoryName(directory); parent is not null;

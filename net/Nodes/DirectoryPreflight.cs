@@ -78,13 +78,13 @@ internal sealed class DirectoryPreflight(NodeSettings settings)
             : null;
     }
 
-    /// <summary>Returns the path if it exists, otherwise its nearest existing ancestor.</summary>
+    /// <summary>Returns the path if it exists, otherwise its nearest existing ancestor or its root.</summary>
     private static string Existing(string directory)
     {
         var existing = Path.GetFullPath(directory);
-        while (!Path.Exists(existing))
+        while (!Path.Exists(existing) && Path.GetDirectoryName(existing) is { } parent)
         {
-            existing = Path.GetDirectoryName(existing)!;
+            existing = parent;
         }
         return existing;
     }
@@ -96,6 +96,12 @@ internal sealed class DirectoryPreflight(NodeSettings settings)
     private string? Look(string directory)
     {
         var existing = Existing(directory);
+        if (!Path.Exists(existing))
+        {
+            _refused[directory] =
+                $"the drive {existing} does not exist; connect it or name another directory";
+            return null;
+        }
         if (!DirectoryAccess.IsWritable(existing))
         {
             _refused[directory] = $"{existing} cannot be written by this user; "
@@ -135,7 +141,8 @@ internal static class DirectoryAccess
 {
     private const int WriteAndSearch = 2 | 1;    // W_OK | X_OK of access(2)
 
+    /// <summary>On Windows, ReadOnly only marks a folder with its own icon, such as Documents.</summary>
     public static bool IsWritable(string directory) => OperatingSystem.IsLinux()
         ? LinuxCalls.Access(directory, WriteAndSearch) == 0
-        : !File.GetAttributes(directory).HasFlag(FileAttributes.ReadOnly);
+        : OperatingSystem.IsWindows() || !File.GetAttributes(directory).HasFlag(FileAttributes.ReadOnly);
 }

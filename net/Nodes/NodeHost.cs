@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
 using System.Net.Security;
 using System.Threading;
@@ -33,16 +34,15 @@ public sealed class NodeHost : IAsyncDisposable
     private Testbed.Node.Node? _node;
     private bool _isFailureTemporary;
 
-    private NodeHost(NodeSettings settings, DirectoryPreflight directories, ITrace trace)
+    private NodeHost(NodeSettings settings, DirectoryPreflight directories, ShardOptions options)
     {
+        var trace = options.Trace;
         _settings = settings;
         _logDirectories = directories.Usable;
         _refused = [.. directories.Refused.Select(static it => new DirectoryStatus(it.Key, it.Value))];
-        _shard = new ShardHost(new ShardOptions
+        _shard = new ShardHost(options with
         {
-            Id = new ShardId(settings.NodeId, 0),
             LogDirectories = _logDirectories,
-            Trace = trace,
             UsesPipelines = settings.Values.Text(BrokerSettingTable.SocketTransport) == "pipelines",
         });
         _security =
@@ -82,9 +82,18 @@ public sealed class NodeHost : IAsyncDisposable
     /// ends the start, or null.
     /// </param>
     /// <param name="stop">Cancels the start.</param>
-    public static async Task<NodeStart> StartObserved(
-        NodeSettings settings, ITrace trace, Func<NodeHost, string?> onListening, CancellationToken stop)
+    public static Task<NodeStart> StartObserved(
+        NodeSettings settings, ITrace trace, Func<NodeHost, string?> onListening, CancellationToken stop) =>
+        StartOn(new() { Id = new ShardId(settings.NodeId, 0), Trace = trace }, settings, onListening, stop);
+
+    internal static async Task<NodeStart> StartOn(
+        ShardOptions shard,
+        NodeSettings settings,
+        Func<NodeHost, string?> onListening,
+        CancellationToken stop)
     {
+        // The node's threads inherit this culture. The caller keeps its own, because this method is async.
+        CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
         var preflight = new DirectoryPreflight(settings);
         if (preflight.Run() is { } found)
         {
@@ -92,9 +101,9 @@ public sealed class NodeHost : IAsyncDisposable
         }
         foreach (var (directory, reason) in preflight.Refused)
         {
-            trace.Emit(new LogDirectoryFailed(directory, reason));
+            shard.Trace.Emit(new LogDirectoryFailed(directory, reason));
         }
-        var host = new NodeHost(settings, preflight, trace);
+        var host = new NodeHost(settings, preflight, shard);
         var beginning = host.Begin(onListening);
         var stopping = Task.Delay(Timeout.Infinite, stop);
         if (await Task.WhenAny(beginning, stopping).ConfigureAwait(false) == stopping)

@@ -4,6 +4,7 @@ using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 
 namespace Testbed.Net;
@@ -11,6 +12,7 @@ namespace Testbed.Net;
 /// <summary>
 /// Polls sockets with level-triggered epoll(7). Other threads wake it through an eventfd(2).
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal sealed class EpollPoller : IPoller
 {
     private const ulong WakeKey = ulong.MaxValue;

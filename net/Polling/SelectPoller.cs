@@ -45,7 +45,14 @@ internal sealed class SelectPoller : IPoller
     public int Wait(int timeoutMs)
     {
         FillLists();
-        Socket.Select(_readable, _writable, _broken, timeoutMs < 0 ? -1 : timeoutMs * 1000);
+        try
+        {
+            Socket.Select(_readable, _writable, _broken, timeoutMs < 0 ? -1 : timeoutMs * 1000);
+        }
+        catch (SocketException error) when (error.SocketErrorCode == SocketError.Interrupted)
+        {
+            return 0;    // a signal has ended select(2) on macOS
+        }
         _ready.Clear();
         Note(_readable, PollEvents.Readable);
         Note(_writable, PollEvents.Writable);

@@ -2,6 +2,7 @@ using System;
 using System.Net.Security;
 using System.Reflection;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -39,7 +40,7 @@ internal static unsafe partial class CertificateAlerts
     public static void During(SslStream stream, TlsPeer peer, Action step)
     {
         // The stream has no connection before the ClientHello, and the certificate comes in a later step.
-        if (peer.EarlyCheck is not null
+        if (OperatingSystem.IsLinux() && peer.EarlyCheck is not null
             && Context?.GetValue(stream) is SafeHandle { IsClosed: false, IsInvalid: false } handle
             && handle.GetType().Name == "SafeSslHandle")
         {
@@ -57,6 +58,7 @@ internal static unsafe partial class CertificateAlerts
     }
 
     /// <summary>OpenSSL calls this several times for one chain. The first call decides.</summary>
+    [SupportedOSPlatform("linux")]
     [UnmanagedCallersOnly]
     private static int Verify(int verdictOfOpenSsl, nint store)
     {
@@ -97,19 +99,24 @@ internal static unsafe partial class CertificateAlerts
         }
     }
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport(Ssl, EntryPoint = "SSL_set_verify")]
     private static partial void SetVerify(
         SafeHandle ssl, int mode, delegate* unmanaged<int, nint, int> verify);
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport(Crypto, EntryPoint = "X509_STORE_CTX_get0_untrusted")]
     private static partial nint Untrusted(nint store);
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport(Crypto, EntryPoint = "X509_STORE_CTX_set_error")]
     private static partial void SetError(nint store, int error);
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport(Crypto, EntryPoint = "OPENSSL_sk_num")]
     private static partial int Count(nint list);
 
+    [SupportedOSPlatform("linux")]
     [LibraryImport(Crypto, EntryPoint = "OPENSSL_sk_value")]
     private static partial nint At(nint list, int index);
 }

@@ -46,7 +46,9 @@ internal static class KeyStores
                 ?? throw new SecuritySettingException($"{where} has no private key; is it the truststore?");
         try
         {
-            var trust = announced?.Sum(static one => one.SubjectName.RawData.Length) <= AnnouncedBytesMax
+            // Windows can announce only the authorities of a store of the machine.
+            var trust = !OperatingSystem.IsWindows()
+                && announced?.Sum(static one => one.SubjectName.RawData.Length) <= AnnouncedBytesMax
                 ? SslCertificateTrust.CreateForX509Collection(announced!, sendTrustInHandshake: true)
                 : null;
             return SslStreamCertificateContext.Create(own, chain, offline: true, trust);
@@ -116,9 +118,18 @@ internal static class KeyStores
         var isEncrypted = pem.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal);
         try
         {
-            return isEncrypted
+            var own = isEncrypted
                 ? X509Certificate2.CreateFromEncryptedPem(pem, pem, password)
                 : X509Certificate2.CreateFromPem(pem, key);
+            if (!OperatingSystem.IsWindows())
+            {
+                return own;
+            }
+            using (own)
+            {
+                // Schannel signs in another process, which cannot use a key that is only in this one.
+                return X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), null);
+            }
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {

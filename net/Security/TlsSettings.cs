@@ -60,9 +60,19 @@ internal sealed class TlsSettings
                 "ssl.cipher.suites has only DHE suites, which are not offered; use their ECDHE forms");
         }
         _protocols = ProtocolsOf(settings.List("ssl.enabled.protocols"), suites);
-        if (suites.Length > 0 && !OperatingSystem.IsWindows() && !OperatingSystem.IsAndroid())
+        if (OperatingSystem.IsMacOS() && _protocols == SslProtocols.Tls13)
         {
-            _ciphers = new CipherSuitesPolicy(suites);
+            throw new SecuritySettingException(
+                "TLSv1.3 is not available on macOS; allow TLSv1.2 in ssl.enabled.protocols and "
+                + "ssl.cipher.suites");
+        }
+        if (suites.Length > 0)
+        {
+            _ciphers = !OperatingSystem.IsWindows() && !OperatingSystem.IsAndroid()
+                ? new CipherSuitesPolicy(suites)
+                : throw new SecuritySettingException(
+                    "ssl.cipher.suites cannot be applied on Windows, which chooses the suites for the whole "
+                    + "machine; remove the setting");
         }
     }
 

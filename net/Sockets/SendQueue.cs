@@ -3,6 +3,7 @@ using System.Buffers;
 using System.Collections.Generic;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Testbed.Foundation;
 
 namespace Testbed.Net;
@@ -127,7 +128,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
                 {
                     Cork(socket);
                 }
-                return portable
+                return portable || !OperatingSystem.IsLinux()
                     ? CopyFile(socket, head, skip, out sentBytes)
                     : SendFile(socket, head.File, head.Start + skip, head.Count - skip, out sentBytes);
             }
@@ -143,7 +144,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
         /// <summary>Sends the partial packet that <see cref="Cork"/> has held back.</summary>
         public void Uncork(Socket socket)
         {
-            if (_isCorked)
+            if (_isCorked && OperatingSystem.IsLinux())
             {
                 _isCorked = false;
                 LinuxCalls.SetCork(socket, isOn: false);
@@ -156,7 +157,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
         /// </summary>
         private void Cork(Socket socket)
         {
-            if (MayCork && !_isCorked && !portable)
+            if (MayCork && !_isCorked && !portable && OperatingSystem.IsLinux())
             {
                 _isCorked = true;
                 LinuxCalls.SetCork(socket, isOn: true);
@@ -236,6 +237,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
             return true;
         }
 
+        [SupportedOSPlatform("linux")]
         private static SendProgress SendFile(
             Socket socket, LogFile file, long offset, int count, out int sentBytes)
         {
@@ -268,6 +270,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
             _ => SendProgress.Broken,
         };
 
+        [SupportedOSPlatform("linux")]
         private static SendProgress ProgressOfErrno(int errno) => errno switch
         {
             LinuxCalls.ErrnoAgain or LinuxCalls.ErrnoInterrupted => SendProgress.Blocked,

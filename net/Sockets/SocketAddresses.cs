@@ -51,6 +51,10 @@ internal static class SocketAddresses
         {
             socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             socket.Blocking = false;
+            if (OperatingSystem.IsWindows() && IPAddress.IsLoopback(address))
+            {
+                AcceptFirstRefusal(socket);
+            }
             socket.Connect(new IPEndPoint(address, port));
         }
         catch (SocketException error)
@@ -65,6 +69,23 @@ internal static class SocketAddresses
         }
         connecting = socket;
         return SocketError.Success;
+    }
+
+    /// <summary>
+    /// Windows repeats a refused SYN for two seconds, which would hide a dead broker for that long.
+    /// </summary>
+    private static void AcceptFirstRefusal(Socket socket)
+    {
+        const int InitialTimeout = unchecked((int)0x98000011);    // SIO_TCP_INITIAL_RTO
+        try
+        {
+            // The round-trip time is "unspecified" (two bytes), and the retransmissions are "none".
+            socket.IOControl(InitialTimeout, [0xFF, 0xFF, 0xFE, 0], null);
+        }
+        catch (SocketException)
+        {
+            // Wine and early versions of Windows 10 lack the option.
+        }
     }
 
     private static IPAddress[] LookUp(string host)

@@ -30,18 +30,21 @@ internal sealed class SocketListener : IPollable, IWork
     }
 
     public static ListenResult Open(
-        ShardHost shard, SocketNetwork network, NetworkAddress at, IConnectionHost host)
+        ShardHost shard, SocketNetwork network, NetworkAddress at, IConnectionHost host, Socket? reserved)
     {
-        Socket? socket = null;
+        var socket = reserved;
         try
         {
             var address = SocketAddresses.ToListenAt(at.Host);
-            socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            socket ??= new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             if (address.Equals(IPAddress.IPv6Any))
             {
                 socket.DualMode = true;
             }
-            socket.Bind(new IPEndPoint(address, at.Port));    // sets SO_REUSEADDR outside Windows
+            if (reserved is null)
+            {
+                socket.Bind(new IPEndPoint(address, at.Port));    // sets SO_REUSEADDR outside Windows
+            }
             socket.Listen(NetLimits.ListenBacklog);
             socket.Blocking = false;
         }

@@ -46,7 +46,7 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, ShardOption
     public ListenResult Listen(NetworkAddress at, IConnectionHost host)
     {
         Invariant.Assert(shard.IsOnShard);
-        return SocketListener.Open(shard, this, at, host);
+        return SocketListener.Open(shard, this, at, host, options.TakeReserved?.Invoke(at.Port));
     }
 
     public void Connect(NetworkAddress to, IConnectionHost host, long token, Instant deadline)

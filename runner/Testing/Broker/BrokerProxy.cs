@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Concurrent;
 using System.Linq;
-using System.Net;
 using System.Net.Sockets;
 using System.Threading.Tasks;
 
@@ -13,10 +12,8 @@ internal sealed class BrokerProxy(int broker, RequestRules rules)
     private readonly ConcurrentDictionary<ProxyConnection, bool> _connections = new();
     private volatile Socket? _listener;
 
-    public void Start(int port, int brokerPort)
+    public void Start(Socket listener, int brokerPort)
     {
-        var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        listener.Bind(new IPEndPoint(IPAddress.Loopback, port));
         listener.Listen();
         _listener = listener;
         _ = Task.Run(() => Accept(listener, brokerPort));

@@ -1,8 +1,7 @@
 using System;
-using System.Net;
-using System.Net.Sockets;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Foundation;
 using Testbed.Net;
 using Testbed.Node.Settings;
 
@@ -37,6 +36,8 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules) :
     /// <summary>The reason if the node has stopped by itself; known after the next kill or stop.</summary>
     public string? Failure { get; private set; }
 
+    private PortReservation[] Ports => [_client, _peer, _controller];
+
     public void Configure(NodeSettings settings) => _settings = settings;
 
     /// <summary>Starts the node. Completes without a node if <paramref name="stop"/> is cancelled.</summary>
@@ -44,11 +45,23 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules) :
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(TimeSpan.FromSeconds(StartSecondsMax));
+        var shard = new ShardOptions
+        {
+            Id = new ShardId(_settings!.NodeId, 0),
+            IsTemporary = true,
+            TakeReserved = port => Array.Find(Ports, one => one.Port == port)?.Take(),
+        };
         (_node, var problem) =
-            await NodeHost.Start(_settings!, new RealTrace(), limit.Token).ConfigureAwait(false);
+            await NodeHost.StartOn(shard, _settings, static _ => null, limit.Token).ConfigureAwait(false);
         if (_node is not null)
         {
-            Proxy.Start(ClientPort, _node.Ports[0]);
+            if (_client.Take() is not { } listener)
+            {
+                await Kill().ConfigureAwait(false);
+                throw new TestClusterException(
+                    $"Broker {id} did not start: another program has its port {ClientPort}. Try again.");
+            }
+            Proxy.Start(listener, _node.Ports[0]);
         }
         else if (!stop.IsCancellationRequested)
         {
@@ -80,12 +93,7 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules) :
         _pause = null;
     }
 
-    public void Dispose()
-    {
-        _client.Dispose();
-        _peer.Dispose();
-        _controller.Dispose();
-    }
+    public void Dispose() => Array.ForEach(Ports, static port => port.Dispose());
 
     private async Task End(Func<NodeHost, Task> end)
     {
@@ -99,26 +107,6 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules) :
         Resume();    // only now, so that a killed node handles none of the requests that have piled up
         await ending.ConfigureAwait(false);
         Proxy.Stop();
+        Array.ForEach(Ports, static port => port.Renew());
     }
-}
-
-/// <summary>
-/// Keeps a free port from being given to another socket. The socket is bound and does not listen, so a
-/// listener with SO_REUSEADDR can still use the port. Without a listener, connections are refused.
-/// </summary>
-internal sealed class PortReservation : IDisposable
-{
-    public const string Host = "127.0.0.1";
-
-    private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-
-    public PortReservation()
-    {
-        _socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        Port = ((IPEndPoint)_socket.LocalEndPoint!).Port;
-    }
-
-    public int Port { get; }
-
-    public void Dispose() => _socket.Dispose();
 }

@@ -18,6 +18,7 @@ public sealed class TestCluster : IAsyncDisposable
 {
     private const int BrokersMax = 20;
     private const int ControllersMax = 3;
+    private const int DeletePauseMsMax = 2_000;
 
     private static readonly TimeSpan FailoverMax = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan FailoverPoll = TimeSpan.FromMilliseconds(50);
@@ -132,7 +133,7 @@ public sealed class TestCluster : IAsyncDisposable
         _isDisposed = true;
         await Task.WhenAll(_brokers.Select(static broker => broker.Kill())).ConfigureAwait(false);
         _brokers.ForEach(static broker => broker.Dispose());
-        _directory.Delete(recursive: true);
+        await DeleteData().ConfigureAwait(false);
         if (_brokers.Find(static broker => broker.Failure is not null) is { } failed)
         {
             throw new TestClusterException($"Broker {failed.Id} stopped by itself: {failed.Failure}");
@@ -162,6 +163,24 @@ public sealed class TestCluster : IAsyncDisposable
                 throw;
             }
         })).ConfigureAwait(false);
+    }
+
+    /// <summary>On Windows a virus scanner can hold a file for a moment, so the deletion retries.</summary>
+    private async Task DeleteData()
+    {
+        for (var pauseMs = 10; Directory.Exists(DataDirectory); pauseMs *= 2)
+        {
+            try
+            {
+                _directory.Delete(recursive: true);
+                return;
+            }
+            catch (Exception error) when (
+                error is IOException or UnauthorizedAccessException && pauseMs <= DeletePauseMsMax)
+            {
+                await Task.Delay(pauseMs).ConfigureAwait(false);
+            }
+        }
     }
 
     private TestBroker Find(int id)

@@ -1,0 +1,66 @@
+using System;
+using System.Net;
+using System.Net.Sockets;
+
+namespace Testbed.Testing;
+
+/// <summary>
+/// Keeps a free port from being given to another socket. The socket is bound and does not listen, so
+/// connections are refused. Only Linux lets a listener bind the port too. Elsewhere it takes this socket.
+/// </summary>
+internal sealed class PortReservation : IDisposable
+{
+    public const string Host = "127.0.0.1";
+
+    private Socket? _socket = Bind(0);
+
+    public PortReservation() => Port = ((IPEndPoint)_socket!.LocalEndPoint!).Port;
+
+    public int Port { get; }
+
+    /// <summary>Returns a bound socket for a listener, or null if another program has the port.</summary>
+    public Socket? Take()
+    {
+        if (OperatingSystem.IsLinux() || _socket is not { } taken)
+        {
+            return TryBind();
+        }
+        _socket = null;
+        return taken;
+    }
+
+    /// <summary>
+    /// Reserves the port again after its listener has closed. On macOS the port stays free, because
+    /// connections to a bound port would hang.
+    /// </summary>
+    public void Renew() => _socket ??= OperatingSystem.IsMacOS() ? null : TryBind();
+
+    public void Dispose() => _socket?.Dispose();
+
+    private Socket? TryBind()
+    {
+        try
+        {
+            return Bind(Port);
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
+
+    private static Socket Bind(int port)
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+}
