@@ -20,7 +20,8 @@ public sealed class RewriterTests
             one.Shim.GetParameters().Where(parameter => parameter.Name is not ("self" or "site")).ToList()
         where !one.Type.GetMembers(Declared).OfType<MethodBase>().Any(member =>
             ((member.IsConstructor ? "New" : member.Name) == one.Shim.Name
-                || $"Base{member.Name}" == one.Shim.Name)
+                || $"Base{member.Name}" == one.Shim.Name
+                || (member.IsConstructor && one.Type.IsValueType && one.Shim.Name == "Init"))
             && member.GetParameters().Length == own.Count
             && own.Zip(member.GetParameters(), Fits).All(fits => fits))
         select $"{one.Type.Name}: {one.Shim}");

@@ -85,6 +85,7 @@ public sealed class ClusterScenario
 
     internal ScenarioRun NewRun(Plan plan, IEventChoice? choice)
     {
+        using var culture = new CultureScope();
         var (inputs, recipe) = (Inputs, plan.Scenario!.Inputs);
         inputs.Generate(plan.Seed, recipe);    // throws now, and not as a failure of the test
         return new ScenarioRun(

@@ -25,6 +25,10 @@ internal sealed class ProgramFiles
         process.Host.Process.Ended += CloseAll;
     }
 
+    /// <summary>Compares paths as the usual file system of this machine does.</summary>
+    public static StringComparer Names =>
+        OperatingSystem.IsLinux() ? StringComparer.Ordinal : StringComparer.OrdinalIgnoreCase;
+
     /// <summary>True while this thread closes the files of a dead process.</summary>
     [field: ThreadStatic]
     public static bool IsClosing { get; private set; }
@@ -41,7 +45,7 @@ internal sealed class ProgramFiles
     private string Folder => field ??= _run.Folder(Machine);
 
     public static bool IsBelow(string path, string folder) =>
-        path.StartsWith(folder, StringComparison.Ordinal)
+        path.Length >= folder.Length && Names.Equals(path[..folder.Length], folder)
         && (path.Length == folder.Length || path[folder.Length] == Path.DirectorySeparatorChar);
 
     public string ToRead(string path)

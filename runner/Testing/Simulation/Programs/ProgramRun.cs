@@ -17,7 +17,7 @@ internal sealed class ProgramRun : IDisposable
     public bool HasFiles => _root is not null;
 
     /// <summary>The twins of real files. If such a twin is missing, the program has deleted it.</summary>
-    public HashSet<string> Copied { get; } = [];
+    public HashSet<string> Copied { get; } = new(ProgramFiles.Names);
 
     /// <summary>The virtual times of the written files.</summary>
     public Dictionary<(string Path, bool IsCreation), DateTime> FileTimes { get; } = [];

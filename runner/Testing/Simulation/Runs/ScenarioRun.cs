@@ -97,6 +97,7 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
 
     public SimulationReport RunUntil(Instant until)
     {
+        using var culture = new CultureScope();
         (_until, _scheduler) = (until, new FiberScheduler(World) { ShufflesTasks = _shufflesTasks });
         try
         {

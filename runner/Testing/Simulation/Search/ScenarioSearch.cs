@@ -27,6 +27,7 @@ internal sealed class ScenarioSearch(ClusterScenario scenario)
 
     public string Run()
     {
+        using var culture = new CultureScope();
         var serializer = PlanText.RetainSerializer();
         var line = _settings.Replay is { } text ? Replay(ScenarioCase.Parse(text)) : Search(FirstSeed());
         GC.KeepAlive(serializer);

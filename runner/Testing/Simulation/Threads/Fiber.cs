@@ -83,6 +83,7 @@ internal sealed class Fiber
             Thread.CurrentThread.Name = fiber._poolName;
             fiber._thread = Thread.CurrentThread;
             fiber.WaitForTurn();
+            CultureScope.SetInvariant();    // for an item without a context; the pool resets it
             SynchronizationContext.SetSynchronizationContext(fiber.Process.Context);
         }
     }

@@ -3,6 +3,8 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.Diagnostics.Tracing;
 using System.Runtime.ExceptionServices;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Threading;
 
 namespace Testbed.Testing.Simulation;
@@ -96,6 +98,10 @@ internal sealed class RuntimeWatcher : EventListener
                     "slept in real time. Await Task.Delay with host.Time, or call host.Sleep.");
             }
         };
+        if (OperatingSystem.IsWindows())
+        {
+            _ = timeBeginPeriod(1);    // otherwise each poll for the end of a pool item takes 15.6 ms
+        }
         CatchPoolExceptions();
         CoverageTrackers.StartAll();
 
@@ -149,4 +155,8 @@ internal sealed class RuntimeWatcher : EventListener
             return items.Dequeue();
         }
     }
+
+    [SupportedOSPlatform("windows")]
+    [DllImport("winmm")]
+    private static extern int timeBeginPeriod(int ms);
 }

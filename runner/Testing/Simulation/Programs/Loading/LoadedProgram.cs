@@ -21,7 +21,7 @@ internal sealed record LoadedProgram(ProgramContext Context, Assembly Entry, str
                 ? $"{full} is no .NET assembly. Give the program's .dll from an ordinary build."
                 : $"{full} does not exist. Build the program, and give the path of its .dll.",
             nameof(path));
-        var isBesideTests = tests.Build.Folder == Path.GetDirectoryName(full);
+        var isBesideTests = ProgramFiles.Names.Equals(tests.Build.Folder, Path.GetDirectoryName(full));
         return Checked(isBesideTests ? tests : ProgramContext.Of(full, tests), file.Name);
     }
 

@@ -82,7 +82,7 @@ internal sealed class CallRewriter(MethodEditor editor, Instruction call)
 
     private List<Instruction>? Replacement()
     {
-        var shim = ShimTable.Replacement(_called, IsNew ? "New" : _called.Name);
+        var shim = ShimTable.Replacement(_called, IsNew ? "New" : IsBaseConstructor ? "Init" : _called.Name);
         if (shim is null ? call.OpCode == OpCodes.Call : IsBaseCall)
         {
             shim = ShimTable.Replacement(_called, $"Base{_called.Name}");

@@ -50,6 +50,7 @@ internal sealed class InterceptsAttribute(params string[] members) : ShimAttribu
 /// The method replaces the type's member of the same name and parameters. On a class, it marks all public
 /// static methods that have no other mark. A first parameter "self" stands for the instance, "New" for a
 /// constructor, and "BaseX" for the call <c>base.X()</c>. In a setter, <c>object</c> fits all classes.
+/// "Init" stands for a constructor that fills a struct in place.
 /// The type arguments are those of the type, followed by those of the member.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method, AllowMultiple = true)]

@@ -93,7 +93,7 @@ internal static class ShimTable
         var parameters = shim.Parameters.Where(static one => one.Name is not ("self" or "site")).ToList();
         var isSetter = called.Name.StartsWith("set_", StringComparison.Ordinal);
         return parameters.Count == called.Parameters.Count
-            && shim.Parameters is [{ Name: "self" }, ..] == (called.HasThis && called.Name != ".ctor")
+            && shim.Parameters is [{ Name: "self" }, ..] == (called.HasThis && shim.Name != "New")
             && shim.GenericParameters.Count == Signatures.TypeArguments(called).Count()
             && parameters.Zip(called.Parameters).All(pair => isSetter
                 ? Takes(pair.First, pair.Second.ParameterType)

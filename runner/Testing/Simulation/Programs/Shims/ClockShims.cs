@@ -1,4 +1,5 @@
 using System;
+using System.Globalization;
 
 namespace Testbed.Testing.Simulation;
 
@@ -19,6 +20,11 @@ internal static class ClockShims
         self.Kind == DateTimeKind.Local
             ? self.ToUniversalTime()
             : DateTime.SpecifyKind(self, DateTimeKind.Utc);
+
+    /// <summary>The runtime converts a text with an offset to the real zone.</summary>
+    [FiltersResult("System.DateTime::Parse|ParseExact|FromFileTime", "System.Convert::ToDateTime")]
+    public static DateTime WithoutZone(DateTime time) =>
+        time.Kind == DateTimeKind.Local ? time.ToUniversalTime() : time;
 
     [Replaces(typeof(TimeProvider))]
     public static TimeProvider get_System() => ProgramClock.Instance;
@@ -43,4 +49,15 @@ internal static class OffsetClockShims
     public static DateTimeOffset ToLocalTime(ref DateTimeOffset self) => self.ToUniversalTime();
 
     public static DateTime get_LocalDateTime(ref DateTimeOffset self) => self.UtcDateTime;
+
+    public static DateTimeOffset New(DateTime time) => new(ClockShims.ToUniversalTime(ref time));
+
+    public static void Init(ref DateTimeOffset self, DateTime time) => self = New(time);
+
+    public static DateTimeOffset op_Implicit(DateTime time) => New(time);
+
+    public static DateTimeOffset Parse(string text) => Parse(text, null);
+
+    public static DateTimeOffset Parse(string text, IFormatProvider? culture) =>
+        DateTimeOffset.Parse(text, culture, DateTimeStyles.AssumeUniversal);
 }

@@ -75,6 +75,10 @@ internal static class ConsoleShims
         return Probes.Proceed(write ?? method, self, arguments);
     }
 
+    /// <summary>On Windows, the Generic Host would write each warning to the real event log.</summary>
+    [Intercepts("Microsoft.Extensions.Logging.EventLoggerFactoryExtensions::AddEventLog")]
+    public static object? SkipEventLog(MethodBase method, object? self, object?[] arguments) => arguments[0];
+
     private sealed class OutputStream : MemoryStream
     {
         private readonly Decoder _decoder = Encoding.UTF8.GetDecoder();

@@ -24,6 +24,10 @@ internal static class DatabaseShims
             return name == ":memory:" ? name : FileShims.ToWrite(name);
         }
         var parts = name[Uri.Length..].Split('?', 2);
+        if (OperatingSystem.IsWindows() && parts[0].TrimStart('/') is [_, ':', ..] onDrive)
+        {
+            parts[0] = onDrive;    // a URI has slashes before the drive
+        }
         return parts is [":memory:", ..]
             ? $"{Uri}{FileShims.ToWrite("memory")}?mode=memory&{string.Concat(parts[1..])}"
             : $"{Uri}{FileShims.ToWrite(parts[0])}?{string.Concat(parts[1..])}";

@@ -67,8 +67,8 @@ internal static class DirectoryShims
             .Where(Directory.Exists)
             .DefaultIfEmpty(GetFullPath(given))
             .SelectMany(folder => EntriesOf(folder).Select(one => Path.GetRelativePath(folder, $"{one}")))
-            .Distinct()
-            .Order(StringComparer.Ordinal)
+            .Distinct(ProgramFiles.Names)
+            .OrderBy(static name => name.Replace(Path.DirectorySeparatorChar, '/'), StringComparer.Ordinal)
             .Select(name => Path.Join(given, name))
             .Where(static path => Path.Exists(FileShims.ToRead(path)))
             .ToArray();
