@@ -41,7 +41,7 @@ internal static class BundledAssemblies
         {
             return true;
         }
-        var program = new FileInfo("/proc/self/exe").LinkTarget;
+        var program = OperatingSystem.IsLinux() ? new FileInfo("/proc/self/exe").LinkTarget : null;
         if (program?.EndsWith(" (deleted)", StringComparison.Ordinal) == true)
         {
             return false;

@@ -25,8 +25,7 @@ public sealed class Output : IDisposable
         Out = new BufferedStream(output, BufferBytes);
         _standardError = error as StandardErrorWriter;
         Error = TextWriter.Synchronized(error);
-        var utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
-        Text = new StreamWriter(Out, utf8, leaveOpen: true) { AutoFlush = true, NewLine = "\n" };
+        Text = new StreamWriter(Out, Utf8, leaveOpen: true) { AutoFlush = true, NewLine = "\n" };
     }
 
     public Stream In { get; }
@@ -51,12 +50,18 @@ public sealed class Output : IDisposable
     /// <summary>An unbuffered text writer on top of <see cref="Out"/>.</summary>
     public TextWriter Text { get; }
 
+    /// <summary>The encoding of these streams, also in child processes. It has no byte order mark.</summary>
+    internal static Encoding Utf8 { get; } = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
+
     /// <summary>The streams that the process was started with.</summary>
     public static Output Standard() =>
         new(
-            StandardOutput.WasClosed(0) ? Stream.Null : Console.OpenStandardInput(),
+            StandardOutput.WasClosed(0) ? Stream.Null
+                : OperatingSystem.IsWindows() && !Console.IsInputRedirected ? WindowsConsole.OpenKeyboard()
+                : Console.OpenStandardInput(),
             StandardOutput.Open(),
-            StandardOutput.WasClosed(2) ? TextWriter.Null : new StandardErrorWriter(Console.Error))
+            StandardOutput.WasClosed(2) ? TextWriter.Null : new StandardErrorWriter(
+                OperatingSystem.IsWindows() ? WindowsConsole.OpenError() : Console.Error))
         {
             OwnsProcess = true,
             IsErrorTerminal = !Console.IsErrorRedirected,

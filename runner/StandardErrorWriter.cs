@@ -1,7 +1,9 @@
 using System;
 using System.IO;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Text;
+using System.Threading.Tasks;
 
 namespace Testbed.Runner;
 
@@ -15,6 +17,7 @@ internal sealed class StandardErrorWriter(TextWriter inner) : TextWriter
     private const int BlockedAfterMs = 500;
 
     private bool _isBlocked;
+    private Task _writing = Task.CompletedTask;
 
     /// <summary>Drops text while standard error is a full pipe, instead of waiting for its reader.</summary>
     public bool DropsWhenBlocked { get; set; }
@@ -28,24 +31,39 @@ internal sealed class StandardErrorWriter(TextWriter inner) : TextWriter
 
     public override void Write(string? value)
     {
-        try
+        if (DropsWhenBlocked && OperatingSystem.IsWindows())
         {
-            if (!DropsWhenBlocked || CanWrite())
-            {
-                inner.Write(value);
-            }
+            WriteOnOtherThread(value);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        else if (!DropsWhenBlocked || CanWrite())
         {
-            // The failure cannot be reported anywhere else.
+            Try(() => inner.Write(value));
         }
     }
 
     public override void Flush()
     {
+        if (_writing.IsCompleted)
+        {
+            Try(inner.Flush);
+        }
+    }
+
+    /// <summary>Windows cannot tell whether a write would block, so another thread takes that risk.</summary>
+    private void WriteOnOtherThread(string? value)
+    {
+        if (_writing.IsCompleted)
+        {
+            _writing = Task.Run(() => Try(() => inner.Write(value)));
+            Task.WaitAny([_writing], BlockedAfterMs);
+        }
+    }
+
+    private static void Try(Action write)
+    {
         try
         {
-            inner.Flush();
+            write();
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -60,6 +78,7 @@ internal sealed class StandardErrorWriter(TextWriter inner) : TextWriter
         return !_isBlocked;
     }
 
+    [UnsupportedOSPlatform("windows")]
     [DllImport("libc")]
     private static extern int poll(ref PollEntry entry, nuint count, int timeoutMs);
 

@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Threading;
 
 namespace Testbed.Runner;
@@ -34,11 +35,9 @@ internal sealed class StandardOutput : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <summary>
-    /// Opens standard output. Windows has no POSIX write(2), so it uses the console stream.
-    /// </summary>
-    public static Stream Open() =>
-        OperatingSystem.IsWindows() ? Console.OpenStandardOutput() : new StandardOutput();
+    public static Stream Open() => OperatingSystem.IsWindows() && !Console.IsOutputRedirected
+        ? WindowsConsole.OpenScreen(Console.OpenStandardOutput)
+        : new StandardOutput();
 
     /// <summary>
     /// Whether the process was started with this standard descriptor closed. The .NET runtime may then have
@@ -52,7 +51,9 @@ internal sealed class StandardOutput : Stream
     {
         while (!bytes.IsEmpty)
         {
-            var count = write(_descriptor, ref MemoryMarshal.GetReference(bytes), bytes.Length);
+            var count = OperatingSystem.IsWindows()
+                ? WindowsConsole.WriteOutput(bytes)
+                : write(_descriptor, ref MemoryMarshal.GetReference(bytes), bytes.Length);
             if (count < 0)
             {
                 OnError(Marshal.GetLastPInvokeError());
@@ -92,9 +93,11 @@ internal sealed class StandardOutput : Stream
         }
     }
 
+    [UnsupportedOSPlatform("windows")]
     [DllImport("libc", SetLastError = true)]
     private static extern nint write(int descriptor, ref byte bytes, nint count);
 
+    [UnsupportedOSPlatform("windows")]
     [DllImport("libc")]
     private static extern int fcntl(int descriptor, int command);
 }

@@ -45,7 +45,7 @@ internal static class CompletionsCommand
         command.SetAction(parsed =>
         {
             var lines = parsed.GetValue(line) is { } typed ? Words(parsed.RootCommandResult.Command, typed)
-                : parsed.GetValue(shell) is { } name ? [Scripts[name]]
+                : parsed.GetValue(shell) is { } name ? [Scripts[name].ReplaceLineEndings("\n")]
                 : throw new CommandException("name the shell: bash, zsh or fish", ExitCode.Usage);
             lines.ToList().ForEach(output.WriteLine);
         });

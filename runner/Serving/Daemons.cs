@@ -1,9 +1,11 @@
 using System;
 using System.Collections.Generic;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using System.IO;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Threading.Tasks;
 using Testbed.Node.Settings;
 
@@ -27,6 +29,12 @@ internal static class Daemons
     public static async Task<string> Start(NodeSettings node, IEnumerable<string> arguments)
     {
         const string Script = """nohup "$@" >>"$0" 2>&1 </dev/null & echo $!""";
+        if (OperatingSystem.IsWindows())
+        {
+            throw new CommandException(
+                "--daemon is not available on Windows. Run testbed start in a window of its own",
+                ExitCode.Usage);
+        }
         var logs = Environment.GetEnvironmentVariable("LOG_DIR") is [_, ..] named ? named : Folder;
         var (log, own) = (Path.Combine(logs, "kafkaServer.out"), OwnProgram.Find());
         try
@@ -77,7 +85,7 @@ internal static class Daemons
     /// <summary>Asks for a controlled shutdown.</summary>
     public static void Stop(int process)
     {
-        if (kill(process, Sigterm) != 0 && StartOf(process) is not null)
+        if (OperatingSystem.IsWindows() || (kill(process, Sigterm) != 0 && StartOf(process) is not null))
         {
             throw new CommandException($"this user may not stop process {process}");
         }
@@ -90,16 +98,23 @@ internal static class Daemons
     {
         try
         {
+            if (!OperatingSystem.IsLinux())
+            {
+                using var found = Process.GetProcessById(process);
+                return $"{found.StartTime.ToUniversalTime():O}";
+            }
             var fields = File.ReadAllText($"/proc/{process}/stat").Split(") ")[^1].Split(' ');
             var boot = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
             return fields[0] == "Z" ? null : $"{boot} {fields[StartTimeField]}";
         }
-        catch (IOException)
+        catch (Exception ended) when (
+            ended is IOException or ArgumentException or InvalidOperationException or Win32Exception)
         {
             return null;
         }
     }
 
+    [UnsupportedOSPlatform("windows")]
     [DllImport("libc")]
     private static extern int kill(int process, int signal);
 }

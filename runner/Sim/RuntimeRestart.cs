@@ -5,6 +5,7 @@ using System.Diagnostics;
 using System.IO;
 using System.Linq;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Testbed.Runner.Sim;
 
@@ -47,6 +48,7 @@ internal static class RuntimeRestart
 
     private static nint[] Native(string[] texts) => [.. texts.Select(Marshal.StringToCoTaskMemUTF8), 0];
 
+    [SupportedOSPlatform("linux")]
     [DllImport("libc")]
     private static extern int execvpe(nint file, nint[] arguments, nint[] environment);
 }

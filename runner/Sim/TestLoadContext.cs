@@ -45,8 +45,9 @@ internal sealed class TestLoadContext(string assemblyPath) : AssemblyLoadContext
     /// <summary>A self-contained program has no installation of its own, so the PATH counts too.</summary>
     private static IEnumerable<string> DotNetRoots()
     {
+        var name = OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet";
         var onPath = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
-            .Select(static folder => new FileInfo(Path.Combine(folder, "dotnet")))
+            .Select(folder => new FileInfo(Path.Combine(folder, name)))
             .Where(static program => program.Exists)
             .Select(static program => program.ResolveLinkTarget(returnFinalTarget: true) ?? program)
             .Select(static program => Path.GetDirectoryName(program.FullName));

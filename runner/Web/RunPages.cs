@@ -78,6 +78,8 @@ internal sealed class RunPages : IDisposable
                 WorkingDirectory = folder,
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
+                StandardOutputEncoding = Output.Utf8,
+                StandardErrorEncoding = Output.Utf8,
                 Environment = { ["DOTNET_GCHeapHardLimit"] = $"{WebLimits.SimulationBytes:x}" },
             })!;
         try
@@ -87,7 +89,7 @@ internal sealed class RunPages : IDisposable
                 (process.StandardOutput.ReadToEndAsync(cancel), process.StandardError.ReadToEndAsync(cancel));
             await process.WaitForExitAsync(cancel).WaitAsync(TimeLimit, cancel);
             var (verdict, problem) = ((await output).Split('\n')[0], (await errors).Trim());
-            if (process.ExitCode > ExitCode.Interrupted
+            if (process.ExitCode is < 0 or > ExitCode.Interrupted
                 || (verdict + problem).Contains(nameof(OutOfMemoryException), StringComparison.Ordinal))
             {
                 throw new CommandException(

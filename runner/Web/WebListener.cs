@@ -72,7 +72,12 @@ internal sealed class WebListener : IAsyncDisposable
         var logger = log.CreateLogger("http");
         try
         {
-            _socket.Poll(Timeout.Infinite, SelectMode.SelectRead);
+            // Only Linux is sure to end a poll when its socket is closed.
+            var wait = TimeSpan.FromMilliseconds(OperatingSystem.IsLinux() ? Timeout.Infinite : 200);
+            while (!_socket.Poll(wait, SelectMode.SelectRead))
+            {
+                _stop.Token.ThrowIfCancellationRequested();
+            }
             IsInUse = true;
             for (var isTold = false; !_stop.IsCancellationRequested; isTold = true)
             {

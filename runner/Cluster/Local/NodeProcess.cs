@@ -56,6 +56,7 @@ internal sealed class NodeProcess : IDisposable
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardErrorEncoding = Output.Utf8,
             UseShellExecute = false,
         };
         if (File.Exists(file))

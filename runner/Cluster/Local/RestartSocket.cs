@@ -1,6 +1,7 @@
 using System;
 using System.Globalization;
 using System.IO;
+using System.IO.Pipes;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
@@ -11,20 +12,22 @@ namespace Testbed.Runner.Cluster.Local;
 
 /// <summary>
 /// The Unix socket through which `testbed cluster --restart` asks a running cluster to restart a node. The
-/// request is one line with the node id. The response is one line with the result.
+/// request is one line with the node id. The response is one line with the result. On Windows the socket
+/// is a named pipe.
 /// </summary>
 internal sealed class RestartSocket : IDisposable
 {
     private const string Done = "done: ";    // prefix of a success response; any other is an error text
     private const int PathBytesMax = 103;    // longest socket path on macOS; Linux allows 107
+    private const int BusyMsMax = 500;       // a pipe takes no client while it hands over the previous one
 
     private readonly string _path;
-    private readonly Socket _socket;
+    private NamedPipeServerStream _next;
 
-    private RestartSocket(string path, Socket socket)
+    private RestartSocket(string path)
     {
         _path = path;
-        _socket = socket;
+        _next = Open();
     }
 
     /// <summary>Opens the listening socket for the cluster in the given directory.</summary>
@@ -34,23 +37,18 @@ internal sealed class RestartSocket : IDisposable
     public static async Task<RestartSocket> Listen(string directory)
     {
         var path = PathOf(directory);
-        if (await Connect(path) is { } other)
+        if (await Connect(path, 0) is { } other)
         {
-            other.Dispose();
+            await other.DisposeAsync();
             throw new CommandException(
                 $"the cluster in {directory} is running; stop it first, or name another --data.");
         }
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            File.Delete(path);    // a killed process leaves its socket file
-            socket.Bind(new UnixDomainSocketEndPoint(path));
-            socket.Listen();
-            return new RestartSocket(path, socket);
+            return new RestartSocket(path);
         }
         catch (Exception error) when (error is SocketException or IOException or UnauthorizedAccessException)
         {
-            socket.Dispose();
             throw new CommandException($"{path} cannot be created: {error.Message}. Set TMPDIR to a "
                 + "directory that this user can write.");
         }
@@ -64,7 +62,16 @@ internal sealed class RestartSocket : IDisposable
     {
         while (true)
         {
-            _ = Serve(await _socket.AcceptAsync(stop), restart, stop);
+            try
+            {
+                await _next.WaitForConnectionAsync(stop);
+            }
+            catch (IOException)
+            {
+                // Windows reports here that the client has left already.
+            }
+            (var client, _next) = (_next, Open());
+            _ = Serve(client, restart, stop);
         }
     }
 
@@ -74,34 +81,35 @@ internal sealed class RestartSocket : IDisposable
     /// <exception cref="CommandException">The node was not restarted. The message has the reason.</exception>
     public static async Task<string> Ask(string directory, int node, CancellationToken stop)
     {
-        using var socket = await Connect(PathOf(directory)) ?? throw new CommandException(
+        using var stream = await Connect(PathOf(directory), BusyMsMax) ?? throw new CommandException(
             $"no cluster runs in {directory}; start it with `testbed cluster --data {directory}`.");
-        using var stream = new NetworkStream(socket);
         using var reader = new StreamReader(stream);
-        using var writer = new StreamWriter(stream) { AutoFlush = true };
-        await writer.WriteLineAsync(node.ToString(CultureInfo.InvariantCulture).AsMemory(), stop);
+        await stream.WriteAsync(Encoding.UTF8.GetBytes($"{node}\n"), stop);
         var response = await reader.ReadLineAsync(stop) ?? "the cluster has been stopped meanwhile.";
         return response.StartsWith(Done, StringComparison.Ordinal)
             ? response[Done.Length..]
             : throw new CommandException(response);
     }
 
-    public void Dispose()
-    {
-        _socket.Dispose();
-        File.Delete(_path);
-    }
+    public void Dispose() => _next.Dispose();
 
-    private static async Task Serve(Socket client, Func<int, Task<string>> restart, CancellationToken stop)
+    /// <summary>.NET replaces the socket file of a killed process, and deletes its own at the end.</summary>
+    private NamedPipeServerStream Open() => new(
+        _path,
+        PipeDirection.InOut,
+        NamedPipeServerStream.MaxAllowedServerInstances,
+        PipeTransmissionMode.Byte,
+        PipeOptions.Asynchronous);
+
+    private static async Task Serve(PipeStream pipe, Func<int, Task<string>> restart, CancellationToken stop)
     {
         try
         {
-            using var stream = new NetworkStream(client, ownsSocket: true);
-            using var reader = new StreamReader(stream);
-            using var writer = new StreamWriter(stream) { AutoFlush = true };
-            if (int.TryParse(await reader.ReadLineAsync(stop), CultureInfo.InvariantCulture, out var node))
+            using var reader = new StreamReader(pipe);
+            var request = pipe.IsConnected ? await reader.ReadLineAsync(stop) : null;
+            if (int.TryParse(request, CultureInfo.InvariantCulture, out var node))
             {
-                await writer.WriteLineAsync(await Respond(restart, node));
+                await pipe.WriteAsync(Encoding.UTF8.GetBytes($"{await Respond(restart, node)}\n"), stop);
             }
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
@@ -123,17 +131,18 @@ internal sealed class RestartSocket : IDisposable
     }
 
     /// <summary>Returns null if no process listens on the socket.</summary>
-    private static async Task<Socket?> Connect(string path)
+    private static async Task<Stream?> Connect(string path, int timeoutMs)
     {
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        var pipe = new NamedPipeClientStream(".", path, PipeDirection.InOut, PipeOptions.Asynchronous);
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path));
-            return socket;
+            await pipe.ConnectAsync(timeoutMs);
+            return pipe;
         }
-        catch (SocketException)
+        catch (Exception error) when (
+            error is TimeoutException or SocketException or IOException or UnauthorizedAccessException)
         {
-            socket.Dispose();
+            await pipe.DisposeAsync();
             return null;
         }
     }
@@ -144,9 +153,10 @@ internal sealed class RestartSocket : IDisposable
     /// </summary>
     private static string PathOf(string directory)
     {
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(Path.GetFullPath(directory)));
+        var (full, isPipe) = (Path.GetFullPath(directory), OperatingSystem.IsWindows());
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(isPipe ? full.ToUpperInvariant() : full));
         var name = $"testbed-{Convert.ToHexStringLower(hash.AsSpan(0, 8))}.socket";
-        var path = Path.Combine(Path.GetTempPath(), name);
+        var path = isPipe ? name : Path.GetFullPath(Path.Combine(Path.GetTempPath(), name));
         return Encoding.UTF8.GetByteCount(path) <= PathBytesMax ? path : Path.Combine("/tmp", name);
     }
 }

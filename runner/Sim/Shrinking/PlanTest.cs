@@ -34,7 +34,7 @@ internal static class PlanTest
                     Assert.Null(new PlanRun(PlanText.Read(Broken)).Run().Violation);
             }
 
-            """";
+            """".ReplaceLineEndings("\n");
     }
 
     private static string Identifier(string promise)

@@ -117,7 +117,8 @@ internal sealed class WorkerProcess : IDisposable
     {
         await _process.WaitForExitAsync(timeout);
         var errors = await _errors.WaitAsync(timeout);
-        var why = errors.Split('\n').FirstOrDefault(static line => line.Length > 0) ?? "no error output";
+        var why = errors.Split('\r', '\n').FirstOrDefault(static line => line.Length > 0)
+            ?? "no error output";
         return $"the run did not finish: its process ended with exit code {_process.ExitCode}: {why}";
     }
 

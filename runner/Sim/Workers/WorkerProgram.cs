@@ -58,6 +58,9 @@ public sealed record WorkerProgram(
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardInputEncoding = Output.Utf8,
+            StandardOutputEncoding = Output.Utf8,
+            StandardErrorEncoding = Output.Utf8,
             UseShellExecute = false,
         };
         foreach (var setting in Settings)
