@@ -91,8 +91,9 @@ internal sealed class CycleRules(
         {
             var link = step.Kind == DependencyKind.WriteRead ? "which was polled by" : "before a record of";
             words.Append(words.Length == 0 ? "" : "; ")
-                .Append($"{history.Transactions[step.From]} sent {step.Record}, ")
-                .Append($"{link} {history.Transactions[step.To]}");
+                .Append(CultureInfo.InvariantCulture, $"{history.Transactions[step.From]} sent ")
+                .Append(CultureInfo.InvariantCulture, $"{step.Record}, {link} ")
+                .Append(history.Transactions[step.To]);
         }
         findings.Add(id, words.ToString());
     }

@@ -10,7 +10,7 @@ namespace Testbed.Sim.Oracles;
 public sealed class DamageLedger
 {
     private readonly SortedDictionary<(int Node, string Disk), (Instant At, int Bits, bool Forgets)> _disks =
-        [];
+        new(TextOrder.After<int>());
 
     /// <summary>Whether any disk in the simulation is damaged.</summary>
     public bool IsAny => _disks.Count > 0;

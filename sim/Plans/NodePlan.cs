@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
+using Testbed.Foundation;
 
 namespace Testbed.Sim.Plans;
 
@@ -21,8 +22,8 @@ public sealed record NodePlan
     public IReadOnlyList<string> Disks { get; init; } = ["data"];
 
     /// <summary>The entries of server.properties other than the id, listeners and log directories.</summary>
-    public ImmutableSortedDictionary<string, string> Settings { get; init; } =
-        ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Settings { get; init => field = TextOrder.Of(value); } =
+        TextOrder.Empty<string>();
 
     /// <summary>The error of the machine's wall clock.</summary>
     public long WallOffsetMs { get; init; }

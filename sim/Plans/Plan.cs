@@ -66,7 +66,11 @@ public sealed record Plan
     public SecurityPlan? Security { get; init; }
 
     /// <summary>Unusual values for internal limits and counters of all nodes and clients, by name.</summary>
-    public ImmutableSortedDictionary<string, long>? Knobs { get; init; }
+    public ImmutableSortedDictionary<string, long>? Knobs
+    {
+        get;
+        init => field = value is null ? null : TextOrder.Of(value);
+    }
 
     /// <summary>How the disks were formatted; null if the nodes start on empty disks.</summary>
     public FormatPlan? Format { get; init; }

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Serialization;
+using Testbed.Foundation;
 
 namespace Testbed.Sim.Plans;
 
@@ -23,8 +24,8 @@ public sealed record TopicPlan
     public long FirstOffset { get; init; }
 
     /// <summary>Settings that differ from the defaults.</summary>
-    public ImmutableSortedDictionary<string, string> Configs { get; init; } =
-        ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Configs { get; init => field = TextOrder.Of(value); } =
+        TextOrder.Empty<string>();
 
     /// <summary>
     /// How many replicas of a partition may lose unsynced data in crashes until they have caught up. Null

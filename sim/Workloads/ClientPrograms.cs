@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -130,7 +129,7 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
         {
             Name = plan.Topic,
             Partitions = BrokerSettings.OffsetsPartitionsMax,
-            Configs = ImmutableSortedDictionary<string, string>.Empty.Add("cleanup.policy", "compact"),
+            Configs = TextOrder.Empty<string>().Add("cleanup.policy", "compact"),
         },
         new ClientHistory());
 

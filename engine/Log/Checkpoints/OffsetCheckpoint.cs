@@ -44,7 +44,7 @@ public static class OffsetCheckpoint
         var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         if (lines.Length < 2
             || lines[0] != Version
-            || !int.TryParse(lines[1], out var count)
+            || !int.TryParse(lines[1], CultureInfo.InvariantCulture, out var count)
             || lines.Length != count + 2)
         {
             return null;

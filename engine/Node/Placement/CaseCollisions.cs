@@ -17,7 +17,8 @@ namespace Testbed.Node.Placement;
 internal sealed class CaseCollisions(NodeContext node)
 {
     // The topic id that first claimed each directory. Its replica may have been removed since.
-    private readonly SortedDictionary<(Uuid Directory, string Name), Uuid> _first = [];
+    private readonly SortedDictionary<(Uuid Directory, string Name), Uuid> _first =
+        new(TextOrder.After<Uuid>());
 
     /// <summary>
     /// Returns null if the partition may use its directory; otherwise a description of the owner for an error

@@ -1,4 +1,5 @@
 using System;
+using System.Globalization;
 using Testbed.Foundation;
 
 namespace Testbed.Node.Settings;
@@ -15,7 +16,8 @@ public sealed record Listener(string Name, NetworkAddress Address)
     {
         var scheme = text.IndexOf("://", StringComparison.Ordinal);
         var colon = text.LastIndexOf(':');
-        if (scheme <= 0 || colon < scheme + 3 || !ushort.TryParse(text.AsSpan(colon + 1), out var port))
+        if (scheme <= 0 || colon < scheme + 3
+            || !ushort.TryParse(text.AsSpan(colon + 1), CultureInfo.InvariantCulture, out var port))
         {
             return null;
         }

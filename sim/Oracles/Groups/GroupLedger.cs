@@ -18,7 +18,7 @@ internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
 
     private readonly SortedDictionary<string, LoggedGroup> _groups = new(StringComparer.Ordinal);
     private readonly SortedDictionary<(string, TopicPartition), List<(Instant At, long Offset)>> _offsets =
-        [];
+        new(TextOrder.Before<TopicPartition>());
 
     private Instant _left = Instant.Never;
     private GroupLedger? _earlier = earlier;

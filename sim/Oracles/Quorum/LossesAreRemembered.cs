@@ -17,7 +17,8 @@ public sealed class LossesAreRemembered : IOracle
     public const string PromiseId = "I10";
 
     /// <summary>How often each disk had been mounted and restored when its node last started.</summary>
-    private readonly SortedDictionary<(int Node, string Disk), (int Mounts, int Copies)> _files = [];
+    private readonly SortedDictionary<(int Node, string Disk), (int Mounts, int Copies)> _files =
+        new(TextOrder.After<int>());
 
     private readonly SortedSet<int> _incomplete = [];    // nodes whose current incarnation may lack records
     private readonly SortedSet<Uuid> _registering = [];    // those incarnations, until they are registered

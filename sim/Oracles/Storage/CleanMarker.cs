@@ -21,10 +21,10 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
     private const string Draft = FileName + ".tmp";
 
     // The disks that have a marker from an earlier incarnation of the node.
-    private readonly SortedSet<(int Node, string Disk)> _leftOver = [];
+    private readonly SortedSet<(int Node, string Disk)> _leftOver = new(TextOrder.After<int>());
 
     // The logs and disks that went offline in the current incarnation.
-    private readonly SortedSet<(int Node, string Name)> _offline = [];
+    private readonly SortedSet<(int Node, string Name)> _offline = new(TextOrder.After<int>());
 
     AppendEvents IOracle.Reads => AppendEvents.None;
 

@@ -29,8 +29,9 @@ public sealed class FailedDirectory : IOracle, IDiskWatcher
     private const int PostsMax = 16;
 
     // For each failed disk, the time by which its node must know of the failure.
-    private readonly SortedDictionary<(int Node, string Disk), Instant> _heard = [];
-    private readonly SortedDictionary<(int Node, string Disk), SyncFailure> _unsynced = [];
+    private readonly SortedDictionary<(int Node, string Disk), Instant> _heard = new(TextOrder.After<int>());
+    private readonly SortedDictionary<(int Node, string Disk), SyncFailure> _unsynced =
+        new(TextOrder.After<int>());
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

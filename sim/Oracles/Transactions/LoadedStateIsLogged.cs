@@ -44,7 +44,7 @@ internal sealed class LoadedStateIsLogged(TransactionSteps steps, ReplicaLogs re
         var uncommitted = log.Between(steps.CommittedEnd(loaded.Partition), log.End)
             .SelectMany(batch => steps.States.Of(batch))
             .ToList();
-        foreach (var id in _ids.GetValueOrDefault(loaded.Partition) ?? [])
+        foreach (var id in _ids.GetValueOrDefault(loaded.Partition) ?? new(StringComparer.Ordinal))
         {
             var index = uncommitted.FindLastIndex(one => one.Id == id);
             var logged = Text(index < 0 ? steps.Entries.GetValueOrDefault(id) : uncommitted[index].Entry);

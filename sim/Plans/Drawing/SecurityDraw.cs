@@ -66,7 +66,7 @@ internal static class SecurityDraw
     {
         Name = name,
         Replicas = (int)random.Between(1, replicasMax),
-        Configs = ImmutableSortedDictionary<string, string>.Empty
+        Configs = TextOrder.Empty<string>()
             .Add("durability", "fsync")
             .Add("retention.ms", "-1"),
     };

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Collections.Immutable;
 using System.Text.Json;
 using Testbed.Foundation;
 
@@ -51,7 +50,7 @@ internal static class PlanKnobs
 
     private static Plan With(Plan plan, string name, long value) => plan with
     {
-        Knobs = (plan.Knobs ?? ImmutableSortedDictionary<string, long>.Empty).SetItem(name, value),
+        Knobs = (plan.Knobs ?? TextOrder.Empty<long>()).SetItem(name, value),
     };
 
     private static string NameOf(string property) => JsonNamingPolicy.CamelCase.ConvertName(property);

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
+using Testbed.Foundation;
 using Testbed.Node.Settings;
 
 namespace Testbed.Sim.Plans;
@@ -14,8 +15,11 @@ internal sealed record ReconfigurerPlan : OperatorPlan
     public bool IsForBrokers { get; init; }
 
     /// <summary>The values to choose from, by the name of the setting.</summary>
-    public ImmutableSortedDictionary<string, IReadOnlyList<string>> Choices { get; init; } =
-        ImmutableSortedDictionary<string, IReadOnlyList<string>>.Empty;
+    public ImmutableSortedDictionary<string, IReadOnlyList<string>> Choices
+    {
+        get;
+        init => field = TextOrder.Of(value);
+    } = TextOrder.Empty<IReadOnlyList<string>>();
 
     internal IEnumerable<string> Problems()
     {

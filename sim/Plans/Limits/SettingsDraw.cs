@@ -60,7 +60,8 @@ internal static class SettingsDraw
             Choices = Some(settings, random).ToImmutableSortedDictionary(
                 static setting => setting.Name,
                 IReadOnlyList<string> (setting) =>
-                    [.. Enumerable.Range(0, ValueCount).Select(_ => SettingRanges.Draw(setting, random))]),
+                    [.. Enumerable.Range(0, ValueCount).Select(_ => SettingRanges.Draw(setting, random))],
+                StringComparer.Ordinal),
         };
 
     public static ImmutableSortedDictionary<string, string> AddToTopic(

@@ -12,7 +12,7 @@ public class HashTableWalksTests
     private static readonly string[] Fenced = ["engine/", "sim/", "models/"];
 
     [Fact]
-    public async Task No_fenced_room_walks_a_hash_table()
+    public async Task No_fenced_room_walks_a_hash_table_or_reads_the_culture()
     {
         var files = TrackedFiles.All.Where(file =>
             file.EndsWith(".cs")
@@ -52,6 +52,18 @@ public class HashTableWalksTests
     [InlineData("bool Run(Dictionary<int, int> x) => x.ContainsKey(1) && x.Count > 1;")]
     public async Task Looking_up_and_walking_in_order_is_let_pass(string member) =>
         Assert.Empty(await WalksAsync(member));
+
+    [Theory]
+    [InlineData("SortedSet<string> Run() => [];", 1)]
+    [InlineData("SortedDictionary<(int, string), int> Run() => new();", 1)]
+    [InlineData("object Run(int[] x) => x.OrderBy(one => $\"{one}\");", 1)]
+    [InlineData("void Run(List<string> x) => x.Sort();", 1)]
+    [InlineData("bool Run(string x) => long.TryParse(x, out _);", 1)]
+    [InlineData("SortedSet<string> Run() => new(System.StringComparer.Ordinal);", 0)]
+    [InlineData("SortedDictionary<int, string> Run() => [];", 0)]
+    [InlineData("object Run(string[] x) => x.OrderBy(one => one.Length);", 0)]
+    public async Task Only_a_use_of_the_culture_is_caught(string member, int count) =>
+        Assert.Equal(count, (await WalksAsync(member)).Count);
 
     private static Task<IReadOnlyList<string>> WalksAsync(string member)
     {

@@ -1,4 +1,5 @@
 using System;
+using System.Globalization;
 
 namespace Testbed.Node.Controller;
 
@@ -147,7 +148,8 @@ internal ref struct PatternSyntax
     private bool PassCount()
     {
         var begin = _at;
-        var isCount = Pass(char.IsAsciiDigit, '}') && int.TryParse(_text[begin..(_at - 1)], out _);
+        var isCount = Pass(char.IsAsciiDigit, '}')
+            && int.TryParse(_text[begin..(_at - 1)], CultureInfo.InvariantCulture, out _);
         PassGreed();
         return isCount;
     }

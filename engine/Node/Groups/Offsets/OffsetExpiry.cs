@@ -17,7 +17,7 @@ public sealed record OffsetExpiry(long NowMs, long RetentionMs)
     /// The subscribed topics, whose offsets do not expire. Null means that the subscriptions are unknown, so
     /// no offset expires.
     /// </summary>
-    public IReadOnlySet<string>? Subscribed { get; init; } = new SortedSet<string>();
+    public IReadOnlySet<string>? Subscribed { get; init; } = new SortedSet<string>(StringComparer.Ordinal);
 
     public bool IsDue(string topic, CommittedOffset committed)
     {
