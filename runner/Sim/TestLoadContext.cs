@@ -39,7 +39,8 @@ internal sealed class TestLoadContext(string assemblyPath) : AssemblyLoadContext
     private static string? Newest(string framework) => DotNetRoots()
         .Select(root => Path.Combine(root, "shared", framework))
         .Where(Directory.Exists)
-        .SelectMany(static folder => Directory.GetDirectories(folder, $"{Environment.Version.Major}.*"))
+        .SelectMany(static folder =>
+            Directory.GetDirectories(folder, $"{Environment.Version.Major}.*", new EnumerationOptions()))
         .MaxBy(static folder => Version.TryParse(Path.GetFileName(folder), out var known) ? known : null);
 
     /// <summary>A self-contained program has no installation of its own, so the PATH counts too.</summary>

@@ -33,6 +33,24 @@ public static class Stores
         return ZipFile.OpenRead("packed.zip").Entries.Count;
     }
 
+    public static int AsynchronousCalls()
+    {
+        File.AppendAllBytesAsync("bytes", "line\n"u8.ToArray().AsMemory()).Wait();
+        File.WriteAllBytesAsync("copy", File.ReadAllBytesAsync("bytes").Result).Wait();
+        File.WriteAllLinesAsync("lines", File.ReadAllLinesAsync("copy").Result).Wait();
+        using var reader =
+            new StreamReader("lines", new FileStreamOptions { Options = FileOptions.Asynchronous });
+        File.WriteAllTextAsync("text", reader.ReadToEndAsync().Result.AsMemory()).Wait();
+        return File.ReadLinesAsync("text").CountAsync().AsTask().Result;
+    }
+
+    public static int UnfinishedReading()
+    {
+        File.Open("read", FileMode.Append, FileAccess.Write, FileShare.None).Dispose();
+        var count = Append("read");
+        return File.ReadLines("read").GetEnumerator().MoveNext() ? count : 0;
+    }
+
     public static long LockedFile()
     {
         var file = new FileStream("locked", FileMode.Append, FileAccess.Write, FileShare.None);

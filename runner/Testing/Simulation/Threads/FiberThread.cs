@@ -9,6 +9,9 @@ internal sealed class FiberThread
 {
     private static readonly ConcurrentStack<FiberThread> Idle = new();
 
+    [ThreadStatic]
+    private static bool _isRetired;
+
     private readonly Baton _hasJob = new();
     private Action? _job;
 
@@ -22,6 +25,9 @@ internal sealed class FiberThread
         thread._job = job;
         thread._hasJob.Pass();
     }
+
+    /// <summary>Ends this thread after its current job.</summary>
+    public static void Retire() => _isRetired = true;
 
     private void Loop()
     {
@@ -37,6 +43,10 @@ internal sealed class FiberThread
             }
             _job!();
             _job = null;
+            if (_isRetired)
+            {
+                return;
+            }
             Idle.Push(this);
         }
     }

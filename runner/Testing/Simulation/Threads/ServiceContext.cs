@@ -71,6 +71,11 @@ internal sealed class ServiceContext : SynchronizationContext
         fiber.IsInRealWait = false;
         if (result == WaitHandle.WaitTimeout)
         {
+            if (OperatingSystem.IsWindows())
+            {
+                // The end of the run throws through native frames. Wine 8 survives that once in a thread.
+                FiberThread.Retire();
+            }
             fiber.Process.WaitUntil(() => IsSignaled(0), VirtualMs(fiber, millisecondsTimeout));
         }
         return result;

@@ -53,10 +53,10 @@ internal sealed class BuildFolder
     /// Returns the folder with a program's own appsettings.json. In the folder of the tests, those of
     /// several referenced projects overwrite each other.
     /// </summary>
-    public string ContentOf(string program) => Path.GetDirectoryName(
+    public string ContentOf(string program) => Path.GetFullPath(Path.GetDirectoryName(
         (TextOf(Path.Combine(Folder, ProjectList)) ?? "").Split('\n', StringSplitOptions.TrimEntries)
             .FirstOrDefault(path => Path.GetFileName(path) == $"{program}.dll" && File.Exists(path)))
-                ?? Folder;
+                ?? Folder);
 
     private static string? TextOf(string path) => File.Exists(path) ? File.ReadAllText(path) : null;
 

@@ -43,7 +43,8 @@ internal static class AsyncFileShims
         var blocking = typeof(File).GetMethod(method.Name[..^"Async".Length], types)!;
         return blocking.Name switch
         {
-            nameof(File.ReadLines) => Call<IEnumerable<string>>().Select(Checked).ToAsyncEnumerable(),
+            nameof(File.ReadLines) => ((IEnumerable<string>)FileShims.TrackInner(Call<object>()))
+                .Select(Checked).ToAsyncEnumerable(),
             nameof(File.ReadAllText) => Task.Run(Call<string>, cancel),
             nameof(File.ReadAllLines) => Task.Run(Call<string[]>, cancel),
             nameof(File.ReadAllBytes) => Task.Run(Call<byte[]>, cancel),

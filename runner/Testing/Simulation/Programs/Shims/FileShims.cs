@@ -102,6 +102,15 @@ internal static class FileShims
         return opened;
     }
 
+    /// <summary>These objects hide their open file, which Windows would not let a new start delete.</summary>
+    [FiltersResult("System.IO.Compression.ZipFile::Open|OpenRead", "System.IO.File::ReadLines")]
+    public static object TrackInner(object owner)
+    {
+        owner.GetType().GetFields(BindingFlags.Instance | BindingFlags.NonPublic)
+            .Select(one => one.GetValue(owner)).OfType<object>().ToList().ForEach(static one => Track(one));
+        return owner;
+    }
+
     /// <summary>The runtime answers for an invalid path as it always does.</summary>
     private static bool IsValid([NotNullWhen(true)] string? path) => path is [_, ..] && !path.Contains('\0');
 
