@@ -113,6 +113,13 @@ compare() {
     echo "$1: $(grep -c '^seed' linux.txt) seeds${3:+ and a failing service test} have the hashes of Linux x64"
 }
 
+# Seeds with SCRAM need PBKDF2, which Wine 8 offers to .NET only as Windows 7.
+as_windows_7() {
+    quietly wine winecfg -v win7
+    "$@"
+    quietly wine winecfg -v win10
+}
+
 # test_on_wine ASSEMBLY [PART_OF_NAME...]
 test_on_wine() {
     [[ ! -f ${1%/*}/testbed.dll ]] || launcher win-x64 "${1%/*}/testbed.exe"
@@ -121,8 +128,8 @@ test_on_wine() {
 
 test_template() {
     quietly dotnet pack "$root/Testbed.sln" -p:RunAnalyzers=false -p:PackageOutputPath="$scratch/feed"
-    quietly dotnet new install feed/Testbed.Templates.*.nupkg --debug:custom-hive hive
-    quietly dotnet new testbed-tests -o Greetings --debug:custom-hive hive
+    quietly dotnet new install "$scratch"/feed/Testbed.Templates.*.nupkg --debug:custom-hive "$scratch/hive"
+    quietly dotnet new testbed-tests -o Greetings --debug:custom-hive "$scratch/hive"
     build Greetings -p:RestoreAdditionalProjectSources="$scratch/feed" -p:RestorePackagesPath="$scratch/packages"
     test_on_wine "$scratch/Greetings/bin/Release/net10.0/Greetings"
 }
@@ -134,9 +141,10 @@ test_install() {
     git -C "$root" ls-files -z -- ':!tests' | tar -C "$root" --null -T - -c | tar -C "$copy" -x
     grep -rIlZ '' "$copy" | xargs -0 sed -i 's/\r*$/\r/'
     (cd "$copy" && quietly env LC_ALL=sv_SE.UTF-8 dotnet publish runner -r win-x64 -o "$scratch/installed" \
-        -p:RunAnalyzers=false --disable-build-servers)
+        -p:RunAnalyzers=false -p:PublishReadyToRun=false --disable-build-servers)
     "$root/artifacts/bin/Testbed.Runner/release/testbed" "${run[@]}" | grep -o 'hash=[0-9a-f]*' >linux.txt
-    wine installed/testbed.exe "${run[@]}" </dev/null | grep -o 'hash=[0-9a-f]*' | diff linux.txt -
+    as_windows_7 wine installed/testbed.exe "${run[@]}" </dev/null | grep -o 'hash=[0-9a-f]*' |
+        diff linux.txt -
     echo installed/* "from a CRLF checkout: $(wc -l <linux.txt) seeds have the hashes of Linux x64"
 }
 
@@ -146,7 +154,12 @@ case ${1:-} in
         systems=("${@:2}")
         (($# > 1)) || systems=(wine musl qemu)
         for system in "${systems[@]}"; do
-            if [[ $system == wine ]]; then start_wine; compare wine 50 service; else compare "$system" 5; fi
+            if [[ $system == wine ]]; then
+                start_wine
+                as_windows_7 compare wine 50 service
+            else
+                compare "$system" 5
+            fi
         done ;;
     wine)
         build "$root/tests/Platforms"
@@ -160,7 +173,7 @@ case ${1:-} in
     short)
         configuration=${2:-release} hang_seconds=280
         start_wine
-        compare wine 1 service
+        as_windows_7 compare wine 1 service
         test_on_wine "$(tests Platforms)" TestClusterTests A_node_ A_consumer_ ;;
     *)
         echo 'usage: platforms.sh hashes [wine|musl|qemu] | wine [PROJECT [NAME...]] | template | install | short' >&2

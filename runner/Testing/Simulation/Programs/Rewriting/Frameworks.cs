@@ -25,7 +25,7 @@ internal static class Frameworks
     private static string Newest(string framework) => Roots()
         .Select(root => Path.Combine(root, framework))
         .Where(Directory.Exists)
-        .SelectMany(static folder => Directory.GetDirectories(folder, $"{Environment.Version.Major}.*", Plain))
+        .SelectMany(static it => Directory.GetDirectories(it, $"{Environment.Version.Major}.*", Plain))
         .MaxBy(static folder => Version.TryParse(Path.GetFileName(folder), out var known) ? known : null)
         ?? throw new InvalidOperationException(
             $"Simulated programs need {framework} {Environment.Version.Major}. Install it.");
