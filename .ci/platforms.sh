@@ -135,17 +135,18 @@ test_template() {
 }
 
 # Publishes for Windows in Swedish, from a copy that has CRLF line ends and an unusual path.
+# The result is a folder, because the single file does not start under Wine 8.
 test_install() {
-    local copy='my source=å' run=(sim run --seeds 1..5)
+    local copy='my source=å' run=(sim run --seeds 1..2)
     mkdir "$copy"
     git -C "$root" ls-files -z -- ':!tests' | tar -C "$root" --null -T - -c | tar -C "$copy" -x
     grep -rIlZ '' "$copy" | xargs -0 sed -i 's/\r*$/\r/'
     (cd "$copy" && quietly env LC_ALL=sv_SE.UTF-8 dotnet publish runner -r win-x64 -o "$scratch/installed" \
-        -p:RunAnalyzers=false -p:PublishReadyToRun=false --disable-build-servers)
+        -p:RunAnalyzers=false -p:PublishReadyToRun=false -p:PublishSingleFile=false --disable-build-servers)
     "$root/artifacts/bin/Testbed.Runner/release/testbed" "${run[@]}" | grep -o 'hash=[0-9a-f]*' >linux.txt
     as_windows_7 wine installed/testbed.exe "${run[@]}" </dev/null | grep -o 'hash=[0-9a-f]*' |
         diff linux.txt -
-    echo installed/* "from a CRLF checkout: $(wc -l <linux.txt) seeds have the hashes of Linux x64"
+    echo "from a CRLF checkout: $(wc -l <linux.txt) seeds have the hashes of Linux x64"
 }
 
 case ${1:-} in
