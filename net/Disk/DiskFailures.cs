@@ -17,6 +17,8 @@ internal static class DiskFailures
     // Only EDQUOT has a different number on macOS. On Linux, 69 is not a file error.
     private const int MacQuotaErrno = 69;
     private const int WindowsFiles = unchecked((int)0x80070004);
+    private const int WindowsAccessDenied = unchecked((int)0x80070005);
+    private const int WindowsSharingViolation = unchecked((int)0x80070020);
     private const int WindowsDiskFull = unchecked((int)0x80070070);
     private const int WindowsHandleDiskFull = unchecked((int)0x80070027);
 
@@ -41,6 +43,10 @@ internal static class DiskFailures
     /// instead.
     /// </summary>
     public static bool IsForEngine(Exception error) => IsFailure(error) && !IsLackOfDescriptors(error);
+
+    /// <summary>Windows reports a denied access also for replacing a file that is open.</summary>
+    public static bool IsInUse(Exception error) =>
+        OperatingSystem.IsWindows() && error.HResult is WindowsAccessDenied or WindowsSharingViolation;
 
     public static IoStatus StatusOf(Exception error) => error switch
     {

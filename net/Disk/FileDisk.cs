@@ -212,6 +212,17 @@ public sealed class FileDisk : IDisk, IWork
         return status;
     }
 
+    /// <summary>Like <see cref="Failed"/>, for an operation that is retried if its file is in use.</summary>
+    internal IoStatus FailedPath(string what, Exception error)
+    {
+        if (!DiskFailures.IsInUse(error))
+        {
+            return Failed(what, error);
+        }
+        Volatile.Write(ref _lastFailure, $"{what}: {error.Message}");
+        return IoStatus.InUse;
+    }
+
     /// <summary>Like <see cref="Failed"/>, but also notifies the engine that a sync has failed.</summary>
     internal IoStatus FailedSync(string what, Exception error)
     {
@@ -345,7 +356,7 @@ public sealed class FileDisk : IDisk, IWork
         }
         catch (Exception error) when (DiskFailures.IsForEngine(error))
         {
-            return new OpenedFile(Failed($"open {path}", error), null);
+            return new OpenedFile(FailedPath($"open {path}", error), null);
         }
     }
 

@@ -29,34 +29,29 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
     {
         var isInside = IsInside(path);
         Invariant.Assert(isInside);
-        return Path.Combine(root, path);
+        return OperatingSystem.IsWindows()
+            ? WindowsFiles.Literal(Path.GetFullPath(root), path)
+            : Path.Combine(root, path);
     }
 
     /// <summary>Like <see cref="Of"/>, but also accepts "" for the log directory itself.</summary>
     public string OfDirectory(string path) => path.Length == 0 ? root : Of(path);
 
-    public IoResult Rename(string from, string to) => Try($"rename {from} to {to}", () =>
-    {
-        // Open the directories before the move, so that the job can be retried if no file descriptor is free.
-        using var target = OpenToSync(ParentOf(to));
-        using var source = ParentOf(from) == ParentOf(to) ? null : OpenToSync(ParentOf(from));
-        if (Directory.Exists(Of(from)))
-        {
-            MoveDirectory(from, to);
-        }
-        else
-        {
-            File.Move(Of(from), Of(to), overwrite: true);
-        }
-        Sync(target);
-        Sync(source);
-    });
+    /// <summary>On Windows no directory is renamed as a whole, because nearly all have open files.</summary>
+    public IoResult Rename(string from, string to) =>
+        OperatingSystem.IsWindows() && Directory.Exists(Of(from)) && !Path.Exists(Of(to))
+            ? new IoResult(IoStatus.NotMovable)
+            : Try($"rename {from} to {to}", () => Move(from, to));
 
     public IoResult Delete(string path) => Try($"delete {path}", () =>
     {
         if (Directory.Exists(Of(path)))
         {
             Directory.Delete(Of(path));
+        }
+        else if (OperatingSystem.IsWindows())
+        {
+            WindowsFiles.Delete(root, Of(path));
         }
         else if (File.Exists(Of(path)))
         {
@@ -130,7 +125,13 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
             var entries = new SortedDictionary<string, (long Size, long ModifiedMs)>(StringComparer.Ordinal);
             foreach (var entry in new DirectoryInfo(OfDirectory(path)).EnumerateFileSystemInfos())
             {
-                if (path.Length > 0 || entry.Name is not (DirectoryLock.FileName or KeptNumbers.FileName))
+                if (OperatingSystem.IsWindows())
+                {
+                    entry.Refresh();    // NTFS lists the size that an open file had when it was last closed
+                }
+                if (path.Length > 0
+                    || !(entry.Name is DirectoryLock.FileName or KeptNumbers.FileName
+                        || WindowsFiles.Purge(entry)))
                 {
                     entries.Add(
                         entry is DirectoryInfo ? entry.Name + "/" : entry.Name,
@@ -147,6 +148,23 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
         {
             return new Listing(disk.Failed($"list {path}", error), [], [], []);
         }
+    }
+
+    private void Move(string from, string to)
+    {
+        // Open the directories before the move, so that the job can be retried if no file descriptor is free.
+        using var target = OpenToSync(ParentOf(to));
+        using var source = ParentOf(from) == ParentOf(to) ? null : OpenToSync(ParentOf(from));
+        if (Directory.Exists(Of(from)))
+        {
+            MoveDirectory(from, to);
+        }
+        else
+        {
+            File.Move(Of(from), Of(to), overwrite: true);
+        }
+        Sync(target);
+        Sync(source);
     }
 
     /// <summary>
@@ -224,14 +242,13 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
         }
         catch (Exception error) when (DiskFailures.IsForEngine(error))
         {
-            return new IoResult(disk.Failed(what, error));
+            return new IoResult(disk.FailedPath(what, error));
         }
     }
 
     /// <summary>
-    /// Opens a directory for fsync. Returns null if <see cref="ShardOptions.Portable"/> turns off
-    /// Linux-specific calls, because .NET cannot open a directory. Durability then depends on the file
-    /// system's journal.
+    /// Opens a directory for fsync. Returns null on Windows, and if <see cref="ShardOptions.Portable"/> turns
+    /// off the calls of Linux. Durability then depends on the file system's journal.
     /// </summary>
     private SafeFileHandle? OpenToSync(string path)
     {
@@ -239,7 +256,9 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
         {
             return LinuxFiles.OpenToRead(OfDirectory(path));
         }
-        return Directory.Exists(OfDirectory(path)) ? null : throw new DirectoryNotFoundException();
+        return !Directory.Exists(OfDirectory(path)) ? throw new DirectoryNotFoundException()
+            : OperatingSystem.IsMacOS() ? MacDirectories.Open(OfDirectory(path))
+            : null;
     }
 
     /// <summary>Syncs a directory, so that its entries survive a power failure.</summary>
@@ -251,7 +270,14 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
         }
         try
         {
-            LinuxFiles.Sync(directory);
+            if (OperatingSystem.IsLinux())
+            {
+                LinuxFiles.Sync(directory);
+            }
+            else
+            {
+                RandomAccess.FlushToDisk(directory);
+            }
         }
         catch (IOException error)
         {

@@ -6,6 +6,7 @@ using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
+using Testbed.Log;
 
 namespace Testbed.Net;
 
@@ -70,6 +71,9 @@ public sealed class ShardHost : IShard
                 IsTemporary = options.IsTemporary,
             };
         }
+        Disks = OperatingSystem.IsWindows()
+            ? Array.ConvertAll(_disks, it => WindowsDisk.Over(this, it))
+            : _disks;
     }
 
     public ShardId Id { get; }
@@ -98,7 +102,7 @@ public sealed class ShardHost : IShard
 
     public INetwork Network => _network;
 
-    public IReadOnlyList<IDisk> Disks => _disks;
+    public IReadOnlyList<IDisk> Disks { get; }
 
     public IBuffers Buffers => _buffers;
 

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Text.Json.Serialization;
 
 namespace Testbed.Sim;
 
@@ -28,4 +29,11 @@ public sealed record DiskOptions
     /// The possible sector sizes (the unit of atomic writes). Each disk picks one at random.
     /// </summary>
     public IReadOnlyList<int> SectorBytes { get; init; } = [512, 4096];
+
+    /// <summary>
+    /// Whether disks behave as on Windows. Names ignore case. An open file cannot be replaced, and its
+    /// directory cannot be renamed. A virus scanner holds some files for a moment.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasWindowsRules { get; init; }
 }

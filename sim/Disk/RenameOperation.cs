@@ -7,6 +7,8 @@ namespace Testbed.Sim;
 internal sealed class RenameOperation(SimShard shard, SimDisk disk, DiskRequest request, string to)
     : PlainOperation(shard, disk, request)
 {
+    public string To => to;
+
     public override IoStatus Apply()
     {
         var status = Rename();

@@ -18,18 +18,20 @@ public sealed class SimDisk
     private readonly SimNode _node;
     private readonly int _index;
     private readonly TimedStream _chance;
+    private readonly WindowsRules? _windows;
     private readonly int _sectorBytes;
     private readonly List<DiskOperation> _unfinished = [];    // in progress or queued
 
     internal SimDisk(World world, SimNode node, int index, string name, bool ignoresCase)
     {
-        IgnoresCase = ignoresCase;
         _world = world;
+        IgnoresCase = ignoresCase || HasWindowsRules;
         _node = node;
         _index = index;
         Name = name;
-        Tree = new DiskTree(index, ignoresCase);
+        Tree = new DiskTree(index, IgnoresCase);
         _chance = world.TimedStream("disk", node.Id.Value, index);
+        _windows = HasWindowsRules ? new WindowsRules(this, _chance) : null;
         var sizes = world.Options.Disk.SectorBytes;
         _sectorBytes = sizes[world.Stream("sector", node.Id.Value, index).Below(sizes.Count)];
         Invariant.Assert(_sectorBytes > 0 && FileNode.PageBytes % _sectorBytes == 0);
@@ -89,6 +91,8 @@ public sealed class SimDisk
 
     /// <summary>Whether a fault has ever made an operation fail.</summary>
     internal bool HasRefused { get; private set; }
+
+    internal bool HasWindowsRules => _world.Options.Disk.HasWindowsRules;
 
     internal DiskTree Tree { get; private set; }
 
@@ -234,7 +238,7 @@ public sealed class SimDisk
     public void Wipe(bool ignoresCase = false)
     {
         Invariant.Assert(_node.Shard is null);
-        IgnoresCase = ignoresCase;
+        IgnoresCase = ignoresCase || HasWindowsRules;
         Kept.Clear();
         Tree = new DiskTree(_index, IgnoresCase);
     }
@@ -279,17 +283,17 @@ public sealed class SimDisk
     /// </summary>
     internal void Finish(DiskOperation operation)
     {
-        var status = operation.Fault.Status;
+        var (status, rename) = (operation.Fault.Status, UnfinishedRename.On(this));
         if (status == IoStatus.Ok)
         {
-            status = operation.Apply();
+            status = _windows?.Refusal(operation) ?? operation.Apply();
         }
         else
         {
             HasRefused = true;
             operation.ApplyFailure(_chance.Now);
         }
-        _world.Trace.DiskDone(this, operation.Request, status, operation.Crc);
+        _world.Trace.DiskDone(this, operation.Request, status, operation.Crc, rename);
         _unfinished.Remove(operation);
         operation.Complete(status);
         foreach (var lane in operation.Lanes)
@@ -315,7 +319,7 @@ public sealed class SimDisk
         var chance = _world.Stream("disk-crash", Entity, 0, _world.Now.Ticks);
         foreach (var operation in _unfinished)
         {
-            if (operation.Blockers == 0)
+            if (operation.Blockers == 0 && _windows?.Refusal(operation) is null)
             {
                 operation.Interrupt(chance);
             }

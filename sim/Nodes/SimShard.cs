@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Log;
 
 namespace Testbed.Sim;
 
@@ -45,7 +46,8 @@ public sealed class SimShard : IShard
         _postDelay = world.TimedStream("post-delay", node.Id.Value);
         foreach (var disk in node.Disks)
         {
-            _disks.Add(new ShardDisk(this, disk));
+            var own = new ShardDisk(this, disk);
+            _disks.Add(disk.HasWindowsRules ? WindowsDisk.Over(this, own) : own);
         }
     }
 

@@ -23,7 +23,7 @@ internal static class FaultCheck
     /// settings and a clean shutdown.
     /// </summary>
     private static ImmutableArray<string> OfNodes { get; } =
-        ["disk", "suffix", "settings", "stopMs", "brokers"];
+        ["disk", "suffix", "settings", "stopMs", "brokers", "isPowerCut"];
 
     public static IEnumerable<string> Problems(Plan plan, Fault fault)
     {
@@ -92,6 +92,10 @@ internal static class FaultCheck
         if (fault is AtCall or { Companion: AtCall })
         {
             return fault is AtCall aimed ? aimed.ProblemIn(plan) : $"cannot start an {AtCall.Named} fault";
+        }
+        if (fault is CrashInRename && !plan.Disk.HasWindowsRules)
+        {
+            return "needs disk.hasWindowsRules, because other disks rename in one step";
         }
         if (fault is AtEvent waiting)
         {

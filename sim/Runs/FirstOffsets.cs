@@ -36,6 +36,7 @@ internal sealed class FirstOffsets(Dictionary<string, Offset> byDirectory) : IDi
     public void OnDiskAsked(World world, SimDisk disk, in DiskRequest request)
     {
         if (request.Kind == DiskRequestKind.List && byDirectory.TryGetValue(request.Path, out var first)
+            && UnfinishedRename.On(disk) is null
             && disk.Tree.FindDirectory(request.Path) is { } directory
             && directory.Live.ContainsKey("partition.metadata")
             && SegmentNames.Find(directory.Live, first) is null)

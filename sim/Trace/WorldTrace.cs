@@ -128,12 +128,16 @@ public sealed class WorldTrace
         }
     }
 
-    internal void DiskDone(SimDisk disk, in DiskRequest request, IoStatus status, uint crc)
+    internal void DiskDone(
+        SimDisk disk, in DiskRequest request, IoStatus status, uint crc, UnfinishedRename? rename)
     {
         Operation(disk.Node, new DiskDone(request, status, crc));
-        foreach (var watcher in WatchersOf(request.Kind))
+        if ((rename is null ? request : rename.Meaning(disk, in request)) is { } shown)
         {
-            watcher.OnDiskDone(_world, disk, in request, status);
+            foreach (var watcher in WatchersOf(shown.Kind))
+            {
+                watcher.OnDiskDone(_world, disk, in shown, status);
+            }
         }
     }
 

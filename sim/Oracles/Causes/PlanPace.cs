@@ -40,7 +40,7 @@ internal static class PlanPace
         var (network, disk) = (new NetworkOptions(), new DiskOptions());
         return plan.PostDelayTicksMax <= LateTicksMax
             && plan.Order is null or { LateTicksMax: <= LateTicksMax, HasOwnTimes: false }
-            && plan.Disk.TicksPerKiB <= disk.TicksPerKiB
+            && plan.Disk.TicksPerKiB <= disk.TicksPerKiB && !plan.Disk.HasWindowsRules
             && IsWithin(plan.Network.Delay, network.Delay)
             && IsWithin(plan.Network.ConnectDelay, network.ConnectDelay)
             && IsWithin(plan.Disk.ReadDelay, disk.ReadDelay)

@@ -37,10 +37,10 @@ internal sealed record StoredLogLocation(SimDisk Disk, DirectoryNode Directory)
         for (var i = 0; i < node.Disks.Count; i++)
         {
             var disk = node.Disks[i];
-            if (disk.Tree.Root.Live.TryGetValue(name, out var found) && found is DirectoryNode directory)
+            if (UnfinishedRename.Find(disk, name) is { } directory)
             {
                 var other = new StoredLogLocation(disk, directory);
-                location = location is null || other.Replaces(location, name) ? other : location;
+                location = location is null || other.Replaces(location) ? other : location;
             }
         }
         return location;
@@ -50,14 +50,14 @@ internal sealed record StoredLogLocation(SimDisk Disk, DirectoryNode Directory)
     /// Returns the topic_id line of partition.metadata, or an empty string if there is none.
     /// </summary>
     public static string TopicIdOf(SimNode node, TopicPartition partition) =>
-        Find(node, partition)?.TopicId(partition.ToString()) ?? "";
+        Find(node, partition)?.TopicId() ?? "";
 
     /// <summary>
     /// Whether to prefer this directory. A disk with a failed sync loses, because the node no longer uses it.
     /// </summary>
-    private bool Replaces(StoredLogLocation other, string name) =>
+    private bool Replaces(StoredLogLocation other) =>
         Disk.HasFailedSync != other.Disk.HasFailedSync ? other.Disk.HasFailedSync
-        : TopicId(name) == other.TopicId(name) && WrittenMs() is { } ours && other.WrittenMs() is { } theirs
+        : TopicId() == other.TopicId() && WrittenMs() is { } ours && other.WrittenMs() is { } theirs
             ? ours > theirs
         : Directory.MadeAt > other.Directory.MadeAt;
 
@@ -66,10 +66,12 @@ internal sealed record StoredLogLocation(SimDisk Disk, DirectoryNode Directory)
         .Where(static entry => entry.Key.EndsWith(SegmentNames.Suffix, StringComparison.Ordinal))
         .Max(static entry => (entry.Value as FileNode)?.ModifiedMs);
 
-    private string TopicId(string name)
+    private string TopicId()
     {
         const string Field = "topic_id: ";
-        var bytes = Disk.Contents($"{name}/partition.metadata") ?? [];
+        var file = Directory.Live.GetValueOrDefault("partition.metadata") as FileNode;
+        var bytes = new byte[file?.Length ?? 0];
+        file?.Read(0, bytes);
         return Encoding.ASCII.GetString(bytes).Split('\n')
             .FirstOrDefault(static line => line.StartsWith(Field, StringComparison.Ordinal)) ?? "";
     }

@@ -59,6 +59,10 @@ internal static class PlanFeatures
         new(SpoiledFiles.Named, OneIn: 5, SpoiledFiles.AddTo) { Marks = [new("snapshot-refused", 1_000)] },
 
         new(Shards, OneIn: 2, static (plan, _) => PlanDraw.WithShards(plan, ShardsMax)),
+        new("windows", OneIn: 8, WindowsDraw.AddTo)
+        {
+            Marks = [new("file-in-use", 500), new("directory-move-undone", 2_000)],
+        },
 
         // Faults
         new("at-events", OneIn: 2, AimDraw.AtEvents) { Marks = [new("fault.at-event", 500)] },
