@@ -80,11 +80,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     /// </summary>
     public async EngineTask<IResponse?> Respond(IRequest request, RequestAccess access)
     {
-        if (_core is null && _quorum.Leader == _self.Id)
-        {
-            // This node won the election but is still replaying the records of earlier epochs.
-            await _metadata.Until(() => _core is not null || _quorum.Leader != _self.Id);
-        }
+        await BecomesActive();
         if (_rules.TryGetValue(request.ApiKey, out var rule))
         {
             var response = await Decide((core, draft) => rule(core, draft, request), request, access);
@@ -93,6 +89,17 @@ public sealed class ActiveController : IMetadataWatcher, IWork
                 : response;
         }
         return _core is null ? null : await _ofQuorum[request.ApiKey](request);
+    }
+
+    /// <summary>Whether this node is the active controller, or is about to be.</summary>
+    internal async EngineTask<bool> BecomesActive()
+    {
+        if (_core is null && _quorum.Leader == _self.Id)
+        {
+            // This node won the election but is still replaying the records of earlier epochs.
+            await _metadata.Until(() => _core is not null || _quorum.Leader != _self.Id);
+        }
+        return _core is not null;
     }
 
     /// <summary>

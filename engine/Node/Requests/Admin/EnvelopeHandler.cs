@@ -34,8 +34,11 @@ public sealed class EnvelopeHandler(IShard shard, ActiveController controller)
 
     private async EngineTask Respond(Exchange exchange, IRequest request, RequestAccess access)
     {
-        var response = RequestGate.Denial(access, request, isOfController: true)
-            ?? await controller.Respond(request, access);
+        // Only the active controller denies a request. Another may have old ACLs, or none after a restart.
+        var response = await controller.BecomesActive()
+            ? RequestGate.Denial(access, request, isOfController: true)
+                ?? await controller.Respond(request, access)
+            : null;
         if (response is DescribeQuorumResponse quorum)
         {
             DescribeQuorumHandler.Fit(quorum, access.Version);
