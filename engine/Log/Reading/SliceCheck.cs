@@ -26,7 +26,7 @@ internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epoc
             return null;
         }
         shard.Trace.Mark("slice-checked");
-        var isActive = segment == store.Active;
+        var isActive = store.IsActive(segment);
         var written = segment.SizeBytes;
         var walker = new BatchWalker(
             shard, store.Disk, segment.File!, start, shard.Knobs.SegmentWalkBytes);

@@ -76,7 +76,7 @@ internal sealed class IndexRebuild(IShard shard, LogStore store, int indexInterv
             indexes.Seal();
             segment.Load(file, indexes, aborted);
             segment.Saved = default;
-            store.HasUnsavedRepairs |= !segment.IsRetired && segment == store.Active;
+            store.HasUnsavedRepairs |= store.IsActive(segment);
         }
         segment.MarkAbortedProven();
         return IoStatus.Ok;

@@ -53,6 +53,9 @@ internal sealed class LogStore(
     /// <summary>Whether recovery has rebuilt indexes or epochs, which the next flush must save.</summary>
     public bool HasUnsavedRepairs { get; set; }
 
+    /// <summary>A read may ask this after the log has closed and has no segments.</summary>
+    public bool IsActive(Segment segment) => !segment.IsRetired && segment == Active;
+
     public string PathOf(string file) => $"{Directory}/{file}";
 
     /// <summary>Whether compaction may have left a gap just below the offset.</summary>

@@ -76,10 +76,11 @@ internal sealed class FetchReading(
             var limit = (int)Math.Clamp(bytesMax - bytes, 0, part.Spec.MaxBytes < 0 ? 0 : part.Spec.MaxBytes);
             var from = new Offset(part.Spec.FetchOffset);
             part.ReadUnder = part.Partition!.Leading;
-            var slice = await part.Partition!.Log.Read(from, part.Bound, limit, atLeastOne: bytes == 0);
+            var log = part.Partition.Log;
+            var slice = await log.Read(from, part.Bound, limit, atLeastOne: bytes == 0);
             if (slice.Status != IoStatus.Ok)
             {
-                part.Fail(slice.Damage is null ? ErrorCode.KafkaStorageError : ErrorCode.CorruptMessage);
+                part.Fail(slice.Damage is null ? ReadErrors.Of(log) : ErrorCode.CorruptMessage);
                 continue;
             }
             part.Take(slice);
@@ -134,7 +135,7 @@ internal sealed class FetchReading(
             return true;
         }
         part.Release();
-        part.Fail(ErrorCode.KafkaStorageError);
+        part.Fail(ReadErrors.Of(log));
         return false;
     }
 

@@ -112,10 +112,10 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
             case LatestTiered or EarliestPendingUpload:
                 break;    // there is no tiered storage, so return no offset and no error
             case MaxTimestamp:
-                SetResult(reply, await partition.Log.FindMaxTimestamp(bound));
+                SetResult(reply, partition.Log, await partition.Log.FindMaxTimestamp(bound));
                 break;
             default:
-                SetResult(reply, await partition.Log.FindByTimestamp(part.Timestamp, bound));
+                SetResult(reply, partition.Log, await partition.Log.FindByTimestamp(part.Timestamp, bound));
                 if (isBehind && reply is { Offset: < 0, ErrorCode: ErrorCode.None })
                 {
                     reply.ErrorCode = ErrorCode.OffsetNotAvailable;
@@ -186,11 +186,12 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
         }
     }
 
-    private static void SetResult(ListOffsetsResponsePartitionResponse reply, TimeSearchResult found)
+    private static void SetResult(
+        ListOffsetsResponsePartitionResponse reply, PartitionLog log, TimeSearchResult found)
     {
         if (found.Status != IoStatus.Ok)
         {
-            reply.ErrorCode = ErrorCode.KafkaStorageError;
+            reply.ErrorCode = ReadErrors.Of(log);
         }
         else if (found.Record is { } record)
         {
