@@ -96,6 +96,15 @@ internal sealed class Knobs(IKnobChoice choice)
     /// <summary>An upper bound for the Produce requests that wait for the disk.</summary>
     public long UnwrittenProduceBytes { get; } = choice.Of(long.MaxValue, 0, 16 * KiB);
 
+    /// <summary>The buffers for receiving requests have their usual sizes, halved this often.</summary>
+    public int ReceiveBufferHalvings { get; } = choice.Of(0, 4, 8);
+
+    /// <summary>An upper bound for the memory up to which connections read ahead.</summary>
+    public long SpareConnectionBytes { get; } = choice.Of(long.MaxValue, 0, 32 * KiB);
+
+    /// <summary>An upper bound for the partitions of all fetch sessions.</summary>
+    public long SessionEntries { get; } = choice.Of(long.MaxValue, 2, 60);
+
     /// <summary>A full cache may evict a fetch session that has been idle this long.</summary>
     public int IdleSessionMs { get; } = choice.Of(120_000, 600, 2_000);
 

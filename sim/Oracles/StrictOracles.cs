@@ -81,6 +81,7 @@ internal sealed class StrictOracles : IStepWatcher
         {
             var call = new ServedCall(_cluster.Machine(node.Value), sender, exchange, request, _world.Now);
             (exchange.Writer.Errors ??= []).Clear();
+            RequestsTakeTurns.Check(_world, call, _open);
             _open.Add(call);
             _voters.OnRequest(call);
             _quorum.OnRequest(call);

@@ -27,6 +27,11 @@ internal static class PlantedStrictBugs
             new("engine/Node/Replication/PartitionWaits.cs", "Tell(_followers, addedBytes);", ""),
         ]) { Replicas = 3 },
 
+        // A Produce request overtakes a waiting request of its connection.
+        new("produce-overtakes", ["E5"], [
+            new("engine/Node/Requests/ServerConnection.cs", " || first.Head.Api.Key != ApiKey.Produce", ""),
+        ]),
+
         // A broker sends its heartbeats once per session timeout.
         new("heartbeats-too-rare", ["E4"], [
             new(

@@ -45,7 +45,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         _served = served;
         _ticket = new RequestScheduler.Ticket(this);
         _connection = connection;
-        _frames = new FrameAssembler(shard.Buffers, maxBytes);
+        _frames = new(shard.Buffers, maxBytes) { Halvings = shard.Knobs.ReceiveBufferHalvings };
         Login = new ConnectionLogin(this, _frames);
         Scheduler = scheduler;
         LastActive = shard.Now;

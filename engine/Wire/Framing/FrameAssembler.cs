@@ -23,16 +23,14 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     public const int FreshMaxBytes = 256 * 1024;
 
     private const int LengthBytes = sizeof(int);
-    private const int BufferMinBytes = 16 * 1024;
-    private const int RoomMinBytes = 1024;
     internal const int GrowthFactor = 4;    // growing copies about a third of a frame's size in total
     private const int FramesPerBuffer = 4;    // so that pipelined requests share a receive
 
     private Lease? _buffer;
     private int _start;
     private int _filled;
-    private int _largestBytes;                   // largest frame in this buffer, with its prefix
-    private int _usualBytes = BufferMinBytes;    // size of the next buffer; at most FreshMaxBytes
+    private int _largestBytes;    // largest frame in this buffer, with its prefix
+    private int _learnedBytes;    // at most FreshBytes
 
     /// <summary>The size limit of a frame. A server raises it once the peer has authenticated.</summary>
     public int FrameMaxBytes { get; set; } = frameMaxBytes;
@@ -43,9 +41,20 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     /// <summary>The memory for the partial frame. Take all complete frames first.</summary>
     internal PartialFrame Partial => PartialBytes == 0 ? default : new(
         _buffer!.Capacity,
-        TryLength(out var size) ? BitOperations.RoundUpToPowerOf2((uint)size + LengthBytes) : 0);
+        TryLength(out var size) ? BitOperations.RoundUpToPowerOf2((uint)size + LengthBytes) : 0,
+        FreshBytes);
 
-    private bool IsLarge => _buffer!.Capacity > FreshMaxBytes;
+    /// <summary>How often all buffer sizes are halved. Only the simulator makes them smaller.</summary>
+    internal int Halvings { get; init; }
+
+    private int FreshBytes => FreshMaxBytes >> Halvings;
+
+    private int RoomMinBytes => 1024 >> Halvings;
+
+    /// <summary>The size of the next buffer.</summary>
+    private int UsualBytes => Math.Max(_learnedBytes, (16 * 1024) >> Halvings);
+
+    private bool IsLarge => _buffer!.Capacity > FreshBytes;
 
     /// <summary>
     /// Returns the non-empty space for the next receive. Call only after <see cref="TryTake"/> has returned
@@ -59,7 +68,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
         }
         if (_buffer is null)
         {
-            _buffer = buffers.Rent(_usualBytes);
+            _buffer = buffers.Rent(UsualBytes);
         }
         else if (PartialBytes == 0 && !_buffer.IsShared)
         {
@@ -136,7 +145,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
         Invariant.Assert(_buffer is null);
         if (!partial.IsEmpty)
         {
-            (_buffer, _filled) = (buffers.Rent(Math.Max(partial.Length, _usualBytes)), partial.Length);
+            (_buffer, _filled) = (buffers.Rent(Math.Max(partial.Length, UsualBytes)), partial.Length);
             partial.CopyTo(_buffer.Span);
         }
     }
@@ -161,10 +170,10 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     {
         var begun = PartialBytes;
         LearnUsualBytes();
-        var wanted = Math.Max(_usualBytes, GrowthFactor * (long)begun);
+        var wanted = Math.Max(UsualBytes, GrowthFactor * (long)begun);
         if (TryLength(out var size))
         {
-            wanted = Math.Min(wanted, Math.Max(_usualBytes, LengthBytes + size));
+            wanted = Math.Min(wanted, Math.Max(UsualBytes, LengthBytes + size));
         }
         var next = buffers.Rent((int)Math.Max(wanted, begun + RoomMinBytes));
         _buffer!.Span.Slice(_start, begun).CopyTo(next.Span);
@@ -180,9 +189,9 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     /// </summary>
     private void LearnUsualBytes()
     {
-        var wanted = Math.Min(FramesPerBuffer * (long)_largestBytes, FreshMaxBytes);
+        var wanted = Math.Min(FramesPerBuffer * (long)_largestBytes, FreshBytes);
         var held = (int)BitOperations.RoundUpToPowerOf2((uint)wanted);
-        _usualBytes = Math.Clamp(Math.Max(held, _usualBytes / 2), BufferMinBytes, FreshMaxBytes);
+        _learnedBytes = Math.Max(held, UsualBytes / 2);
         _largestBytes = 0;
     }
 }
@@ -207,10 +216,11 @@ public readonly struct Frame(Lease buffer, int start, int sizeBytes)
 /// <summary>The memory of a frame that has arrived only in part.</summary>
 /// <param name="HeldBytes">The size of its present buffer.</param>
 /// <param name="FinalBytes">The size of the buffer for the whole frame; 0 if that is unknown.</param>
-internal readonly record struct PartialFrame(long HeldBytes, long FinalBytes)
+/// <param name="FreshBytes">The size above which a buffer is large.</param>
+internal readonly record struct PartialFrame(long HeldBytes, long FinalBytes, int FreshBytes)
 {
     /// <summary>True if the frame has a large buffer, and will need a larger one.</summary>
-    public bool IsGrowing => HeldBytes >= FrameAssembler.FreshMaxBytes && FinalBytes > HeldBytes;
+    public bool IsGrowing => HeldBytes >= FreshBytes && FinalBytes > HeldBytes;
 
     public long NextBytes => Math.Min(FinalBytes, FrameAssembler.GrowthFactor * HeldBytes);
 }

@@ -135,12 +135,23 @@ internal sealed class CompactionIsExact
         {
             return now.Records.Count > 0 && horizonMs != before.HorizonMs ? "moves its delete horizon" : null;
         }
+        if (horizonMs is not null
+            && (now.IsMarker ? EndsRecords(now) : !now.Records.Exists(static record => record.IsTombstone)))
+        {
+            return "sets a delete horizon, although it has no tombstone and ends no emptied transaction";
+        }
         var leftMs = horizonMs - _replica.Machine.WallMsMax;
         var isRight = leftMs is null
             || _replica.Settings.Exists(settings => leftMs <= settings.DeleteRetentionMs
                 && leftMs >= settings.DeleteRetentionMs - _replica.WallMsSinceAtMost(_replica.NotCleaningAt));
         return isRight ? null : "does not set its delete horizon by delete.retention.ms";
     }
+
+    private bool EndsRecords(DiskBatch marker) => _cleaned.Batches
+        .Where(batch => batch.Base < marker.Base && batch.Header.Producer == marker.Header.Producer)
+        .Reverse()
+        .TakeWhile(static batch => !batch.Header.IsControl)
+        .Any(static batch => batch.Header.IsTransactional && batch.Records.Count > 0);
 
     private string? OfRemoved(DiskBatch old, IEnumerable<DiskRecord> removed)
     {

@@ -22,11 +22,16 @@ internal sealed class ProducersAreOfLog
     public ProducersAreOfLog(AuditedReplica replica, List<DiskSegment> segments, bool isCompacted)
     {
         (_replica, _segments, _isCompacted) = (replica, segments, isCompacted);
-        List<DiskSegment> known =
-        [
-            .. replica.Past.Deleted.Values.Where(gone => !isCompacted && gone.Base < segments[0].Base),
-            .. segments,
-        ];
+        List<DiskSegment> known = [.. segments];
+
+        // The past lacks a segment that an offline log has deleted, so it counts only up to a gap.
+        foreach (var gone in isCompacted ? [] : replica.Past.Deleted.Values.Reverse())
+        {
+            if (gone.End == known[0].Base && gone.Base < gone.End)
+            {
+                known.Insert(0, gone);
+            }
+        }
         _knownFrom = known[0].Base;
         _implied = new ImpliedState(known.SelectMany(static segment => segment.Batches));
     }

@@ -120,5 +120,6 @@ internal static class ReplicationPromiseRows
         PromiseRow.Oracle("E3", "A request waits no longer than its condition needs.", "ResponsesArePrompt"),
         PromiseRow.Oracle(
             "E4", "Each election, fencing, ISR shrink and truncation has a cause.", "ChangesHaveCauses"),
+        PromiseRow.Oracle("E5", "Only Produce requests of one connection overlap.", "RequestsTakeTurns"),
     ];
 }

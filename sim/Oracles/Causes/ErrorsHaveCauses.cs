@@ -95,7 +95,8 @@ internal sealed class ErrorsHaveCauses(Cluster cluster, Disturbances disturbance
 
     private bool HasLimit(ServedCall call) => call.Api switch
     {
-        ApiKey.Fetch => call.Server.Setting("max.incremental.fetch.session.cache.slots") is not null,
+        ApiKey.Fetch => call.Server.Setting("max.incremental.fetch.session.cache.slots") is not null
+            || cluster.World.Options.Knobs.SessionEntries != Knobs.Usual.SessionEntries,
         ApiKey.Produce => cluster.Plan.Clients.Any(static client => client is TunerPlan),
         _ => cluster.Plan.Clients.Any(static client => client is AccessAdminPlan { LimitsRates: true }),
     };

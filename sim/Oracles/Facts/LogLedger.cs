@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Log;
 
@@ -6,6 +7,8 @@ namespace Testbed.Sim.Oracles;
 /// <summary>The state of one log on one node, reconstructed from the node's trace events.</summary>
 internal sealed class LogLedger(EpochLedger epochs, string identity)
 {
+    private readonly List<(Offset Base, Offset End)> _batches = [];
+
     /// <summary>The partition's leader epochs, shared by the ledgers of all nodes.</summary>
     public EpochLedger Epochs => epochs;
 
@@ -53,7 +56,7 @@ internal sealed class LogLedger(EpochLedger epochs, string identity)
                 MoveTo(log.StartOffset, log.EndOffset);
                 break;
             case LogTruncating log:
-                SyncedEnd = Offset.Min(SyncedEnd, log.EndOffset);
+                SyncedEnd = Offset.Min(SyncedEnd, KeptBy(log.EndOffset));
                 break;
             case LogTruncated log:
                 MoveTo(log.StartOffset, log.EndOffset);
@@ -61,6 +64,7 @@ internal sealed class LogLedger(EpochLedger epochs, string identity)
                 break;
             case BatchAppended batch:
                 (End, Epoch) = (batch.EndOffset, batch.Epoch);
+                _batches.Add((batch.BaseOffset, batch.EndOffset));
                 epochs.OnAppended(batch);
                 break;
             case LogWritten log:
@@ -84,6 +88,14 @@ internal sealed class LogLedger(EpochLedger epochs, string identity)
                 break;
         }
     }
+
+    /// <summary>
+    /// A truncation removes the whole batch that contains its target. A truncation to the start removes all
+    /// segments, so a crash may leave an empty log at offset 0.
+    /// </summary>
+    private Offset KeptBy(Offset target) => target <= Start ? Offset.Zero
+        : _batches.FindLast(batch => batch.Base < target) is var last && last.End > target ? last.Base
+        : target;
 
     private void MoveTo(Offset start, Offset end)
     {

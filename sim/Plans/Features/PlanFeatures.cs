@@ -53,6 +53,7 @@ internal static class PlanFeatures
         {
             Marks = [new("client.broker-reconfigured", 500)],
         },
+        new("connection-limits", OneIn: 16, SettingsDraw.LimitConnections),
         new("high-offsets", OneIn: 4, HighOffsets.AddTo),
         new("knobs", OneIn: 2, PlanKnobs.AddTo),
         new("spoiled-segments", OneIn: 2, SpoiledFiles.AddDamage),

@@ -20,6 +20,11 @@ internal static class SettingsDraw
     public static Plan AddExtremes(Plan plan, Prng random)
     {
         var ofBrokers = Some(SettingRanges.OfBrokers(plan.HasOnlyChurn), random);
+        if (plan.Clients.Any(static client => client is TransformerPlan))
+        {
+            // Each step of a transaction would wait for a follower's long poll, until all time out.
+            ofBrokers.RemoveAll(static setting => setting.Name == "replica.fetch.min.bytes");
+        }
         var ofTopics = SettingRanges.OfTopics(withLossy: false).ToList();
         return PlanKnobs.Turn(plan, nameof(Knobs.SegmentHalvings), random) with
         {
@@ -31,6 +36,20 @@ internal static class SettingsDraw
             ],
         };
     }
+
+    /// <summary>Lets each node close idle connections soon, and accept new ones slowly.</summary>
+    public static Plan LimitConnections(Plan plan, Prng random) => plan with
+    {
+        Nodes =
+        [
+            .. plan.Nodes.Select(node => node with
+            {
+                Settings = node.Settings
+                    .SetItem("connections.max.idle.ms", $"{random.Between(600, 4_000)}")
+                    .SetItem("max.connection.creation.rate", $"{random.Between(10, 40)}"),
+            }),
+        ],
+    };
 
     /// <summary>Adds clients that change the dynamic settings of brokers and of one topic.</summary>
     public static Plan AddChanges(Plan plan, Prng random)

@@ -74,7 +74,7 @@ internal sealed class ConnectionAccount
             }
         }
         var mayRead = wantsTo && !IsQueued;
-        QuietChecks = mayRead && _partial.FinalBytes > FrameAssembler.FreshMaxBytes ? 0 : null;
+        QuietChecks = mayRead && _partial.FinalBytes > _partial.FreshBytes ? 0 : null;
         return mayRead;
     }
 

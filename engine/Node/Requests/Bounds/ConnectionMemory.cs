@@ -23,6 +23,8 @@ internal sealed class ConnectionMemory(IShard shard) : IWork
     private readonly SortedDictionary<long, ConnectionAccount> _accounts = [];
     private readonly List<ConnectionAccount> _queue = [];
     private readonly long _maxBytes = shard.Memory.ConnectionBytes;
+    private readonly long _spareBytes =
+        long.Min(shard.Memory.ConnectionBytes / 3, shard.Knobs.SpareConnectionBytes);
     private long _openedCount;
     private long _bytes;
     private long _orphanBytes;    // of running requests whose connections have closed
@@ -37,7 +39,7 @@ internal sealed class ConnectionMemory(IShard shard) : IWork
     public bool HasRoomForRelay =>
         _accounts.Values.Count(static one => one.IsRelayed) < _maxBytes / (2 * Limits.ReadAheadMaxBytes);
 
-    public bool HasSpare(long bytes) => _bytes + bytes <= _maxBytes / 3;
+    public bool HasSpare(long bytes) => _bytes + bytes <= _spareBytes;
 
     /// <summary>
     /// Returns why a decoded request must not start, or null. Closing a connection does not free a request

@@ -22,7 +22,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         _sessions = new FetchSessions(node.Settings.FetchSessionSlots, node.Shard.Random("fetch-sessions"))
         {
             Memory = node.Shard.Memory,
-            EvictableAfterMs = node.Shard.Knobs.IdleSessionMs,
+            Knobs = node.Shard.Knobs,
         };
         _waiting = new DeadlineQueue<FetchRun>(node.Shard, this);
     }

@@ -24,7 +24,7 @@ public sealed class FetchSessions(int slots, Prng random)
     /// <summary>Limits the size of all sessions. A client without room sends full fetch requests.</summary>
     internal MemoryBudget Memory { get; init; } = MemoryBudget.Ample;
 
-    internal long EvictableAfterMs { get; init; } = Knobs.Usual.IdleSessionMs;
+    internal Knobs Knobs { get; init; } = Knobs.Usual;
 
     /// <summary>
     /// Creates, updates or closes the request's session, and returns the partitions to read.
@@ -106,7 +106,7 @@ public sealed class FetchSessions(int slots, Prng random)
         }
         (_entryCount, session.LastUsed) = (_entryCount + session.EntryCount, now);
         var fits = session.EntryCount <= Memory.RequestEntries;
-        while (fits && _entryCount > Memory.SessionEntries)
+        while (fits && _entryCount > long.Min(Memory.SessionEntries, Knobs.SessionEntries))
         {
             fits = TryEvict(now);
         }
@@ -135,7 +135,7 @@ public sealed class FetchSessions(int slots, Prng random)
         {
             oldest = oldest is null || session.LastUsed < oldest.LastUsed ? session : oldest;
         }
-        if (oldest is null || now.MsSince(oldest.LastUsed) < EvictableAfterMs)
+        if (oldest is null || now.MsSince(oldest.LastUsed) < Knobs.IdleSessionMs)
         {
             return false;
         }

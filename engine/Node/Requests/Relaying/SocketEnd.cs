@@ -16,7 +16,8 @@ internal sealed class SocketEnd(
     private const int QuietMaxMs = 100;    // a slow request must not look like an idle connection
     private const int UnreportedMaxBytes = 1024 * 1024;    // the main shard learns of a larger buffer at once
 
-    private readonly FrameAssembler _frames = new(shard.Buffers, frameMaxBytes);
+    private readonly FrameAssembler _frames =
+        new(shard.Buffers, frameMaxBytes) { Halvings = shard.Knobs.ReceiveBufferHalvings };
     private readonly EarlyValidator _validator = new(shard, mainShard);
     private readonly List<RelayedRequest> _unreported = [];
     private int _lentCount;
