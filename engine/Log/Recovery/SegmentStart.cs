@@ -33,12 +33,13 @@ internal sealed class SegmentStart(
         {
             return IoStatus.Ok;
         }
-        if (await files.ReadAborted(segment) is { } aborted)
+        if (await files.ReadAborted(segment) is not { } aborted)
         {
-            aborted.TruncateTo(from);
-            Aborted = aborted;
-            Saved = new SavedIndexes(0, 0, aborted.Bytes.Length);
+            // The index was valid when the start was chosen. Without it, aborted records look committed.
+            return IoStatus.Failed;
         }
+        aborted.TruncateTo(from);
+        (Aborted, Saved) = (aborted, new SavedIndexes(0, 0, aborted.Bytes.Length));
         if (await files.Read(segment, settings.IndexIntervalBytes) is not { } indexes)
         {
             shard.Trace.Mark("index-rebuilt");
