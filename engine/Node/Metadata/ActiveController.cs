@@ -78,9 +78,24 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     /// Handles a request. Returns null if this node is not the active controller, or lost leadership before
     /// the commit. In the second case the request may still take effect.
     /// </summary>
-    public async EngineTask<IResponse?> Respond(IRequest request, RequestAccess access)
+    public EngineTask<IResponse?> Respond(IRequest request, RequestAccess access) =>
+        Respond(request, access, static () => null);
+
+    /// <summary>
+    /// Only the active controller may deny a request. Another may have old ACLs, or none after a restart.
+    /// </summary>
+    internal async EngineTask<IResponse?> Respond(
+        IRequest request, RequestAccess access, Func<IResponse?> denial)
     {
-        await BecomesActive();
+        if (_core is null && _quorum.Leader == _self.Id)
+        {
+            // This node won the election but is still replaying the records of earlier epochs.
+            await _metadata.Until(() => _core is not null || _quorum.Leader != _self.Id);
+        }
+        if (_core is not null && denial() is { } denied)
+        {
+            return denied;
+        }
         if (_rules.TryGetValue(request.ApiKey, out var rule))
         {
             var response = await Decide((core, draft) => rule(core, draft, request), request, access);
@@ -89,17 +104,6 @@ public sealed class ActiveController : IMetadataWatcher, IWork
                 : response;
         }
         return _core is null ? null : await _ofQuorum[request.ApiKey](request);
-    }
-
-    /// <summary>Whether this node is the active controller, or is about to be.</summary>
-    internal async EngineTask<bool> BecomesActive()
-    {
-        if (_core is null && _quorum.Leader == _self.Id)
-        {
-            // This node won the election but is still replaying the records of earlier epochs.
-            await _metadata.Until(() => _core is not null || _quorum.Leader != _self.Id);
-        }
-        return _core is not null;
     }
 
     /// <summary>

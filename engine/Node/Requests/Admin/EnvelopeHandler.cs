@@ -34,11 +34,8 @@ public sealed class EnvelopeHandler(IShard shard, ActiveController controller)
 
     private async EngineTask Respond(Exchange exchange, IRequest request, RequestAccess access)
     {
-        // Only the active controller denies a request. Another may have old ACLs, or none after a restart.
-        var response = await controller.BecomesActive()
-            ? RequestGate.Denial(access, request, isOfController: true)
-                ?? await controller.Respond(request, access)
-            : null;
+        var response = await controller.Respond(
+            request, access, () => RequestGate.Denial(access, request, isOfController: true));
         if (response is DescribeQuorumResponse quorum)
         {
             DescribeQuorumHandler.Fit(quorum, access.Version);
