@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.Collections.Immutable;
 using System.Linq;
 using System.Text.Json.Serialization;
 using Testbed.Foundation;
@@ -66,11 +65,7 @@ public sealed record Plan
     public SecurityPlan? Security { get; init; }
 
     /// <summary>Unusual values for internal limits and counters of all nodes and clients, by name.</summary>
-    public ImmutableSortedDictionary<string, long>? Knobs
-    {
-        get;
-        init => field = value is null ? null : TextOrder.Of(value);
-    }
+    public IReadOnlyDictionary<string, long>? Knobs { get; init; }
 
     /// <summary>How the disks were formatted; null if the nodes start on empty disks.</summary>
     public FormatPlan? Format { get; init; }

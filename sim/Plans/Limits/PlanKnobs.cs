@@ -35,7 +35,7 @@ internal static class PlanKnobs
             yield break;
         }
         var declared = Declared(plan with { Knobs = null });
-        foreach (var (name, value) in plan.Knobs)
+        foreach (var (name, value) in plan.Knobs.ToImmutableSortedDictionary(StringComparer.Ordinal))
         {
             if (!declared.TryGetValue(name, out var knob))
             {
@@ -50,7 +50,8 @@ internal static class PlanKnobs
 
     private static Plan With(Plan plan, string name, long value) => plan with
     {
-        Knobs = (plan.Knobs ?? TextOrder.Empty<long>()).SetItem(name, value),
+        Knobs = (plan.Knobs ?? TextOrder.Empty<long>())
+            .ToImmutableSortedDictionary(StringComparer.Ordinal).SetItem(name, value),
     };
 
     private static string NameOf(string property) => JsonNamingPolicy.CamelCase.ConvertName(property);

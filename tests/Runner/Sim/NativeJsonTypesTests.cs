@@ -45,6 +45,10 @@ public sealed class NativeJsonTypesTests
         {
             return;
         }
+        Assert.False(
+            type.Namespace == typeof(ImmutableSortedDictionary).Namespace
+                && type.GenericTypeArguments.Any(static it => it.IsValueType),
+            $"Native code cannot create a {type}. Use a read-only interface.");
         var info = JsonSerializerOptions.Default.GetTypeInfo(type);
         _needed.AddRange(info.Kind == JsonTypeInfoKind.Object ? [type] : []);
         _needed.AddRange(info.Converter.GetType().IsGenericType ? [info.Converter.GetType()] : []);
