@@ -68,7 +68,7 @@ internal sealed class StrictOracles : IStepWatcher
         }
         _world.Trace.AddStepWatcher(this);
         _world.Network.Hindered = Disturbances.OnHindered;
-        _world.Network.Closing = new ConnectionsStayOpen(cluster, Disturbances).OnClosing;
+        _world.Network.Closing = new ConnectionsStayOpen(cluster, Disturbances, _open).OnClosing;
     }
 
     public Disturbances Disturbances { get; }

@@ -27,7 +27,11 @@ internal sealed class RetentionOracle(ExpectedState expected) : IOracle
                 OnDeleted(world, node, topic, deleted);
                 break;
             case LogOpened opened when UncompactedTopicOf(opened.Partition) is { } topic:
-                OnOpened(world, node, topic, opened);
+                OnStart(world, topic, opened.Partition.Partition, opened.StartOffset.Value);
+                break;
+            case LogStartMoved moved when UncompactedTopicOf(moved.Partition) is { } topic
+                && (topic.Plan.Number("retention.bytes") is not >= 0 || expected.Oracles.Audit is not null):
+                OnStart(world, topic, moved.Partition.Partition, moved.StartOffset.Value);
                 break;
             default:
                 break;
@@ -57,11 +61,11 @@ internal sealed class RetentionOracle(ExpectedState expected) : IOracle
     }
 
     /// <summary>
-    /// Accounts for segments that a node deleted just before a crash, without a trace event.
+    /// Accounts for deletions that are not reported, because the disk is slow or the node has crashed.
+    /// Only the <see cref="LogAudit"/> can tell whether retention.bytes justifies them.
     /// </summary>
-    private void OnOpened(World world, NodeId node, ExpectedTopic topic, in LogOpened opened)
+    private void OnStart(World world, ExpectedTopic topic, int index, long start)
     {
-        var (index, start) = (opened.Partition.Partition, opened.StartOffset.Value);
         if (topic.Plan.Number("retention.bytes") is >= 0
             || FirstYoung(topic, index, start, BrokerWallClocks.LatestMs(world)) is null)
         {

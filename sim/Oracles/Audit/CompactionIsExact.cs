@@ -35,6 +35,7 @@ internal sealed class CompactionIsExact
         var (batches, cleanedEnd) = (replica.Batches(), result.CleanedEnd);
         var implied = new ImpliedState(batches);
         if (batches.Find(batch => batch.End <= cleanedEnd && batch.Header.HorizonMs is null
+            && batch.End > replica.Log.StartOffset
             && batch.Records.Exists(static record => record.IsTombstone)) is { } immortal)
         {
             return $"compaction has left the tombstones at {immortal.Base} without a delete horizon";

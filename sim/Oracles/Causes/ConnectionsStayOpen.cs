@@ -1,8 +1,10 @@
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
+using Testbed.Wire;
 
 namespace Testbed.Sim.Oracles;
 
@@ -10,7 +12,7 @@ namespace Testbed.Sim.Oracles;
 /// Checks that no node closes the connection of an orderly peer without a cause, and that no such peer gives
 /// up waiting for a response.
 /// </summary>
-internal sealed class ConnectionsStayOpen(Cluster cluster, Disturbances disturbances)
+internal sealed class ConnectionsStayOpen(Cluster cluster, Disturbances disturbances, List<ServedCall> open)
 {
     public const string PromiseId = "E2";
 
@@ -38,10 +40,14 @@ internal sealed class ConnectionsStayOpen(Cluster cluster, Disturbances disturba
         server.IsStopping || server.Running is null || !disturbances.IsTimely
         || (cluster.Plan.Security is not null && IsDelayed(peer, cluster.World.Now));
 
+    /// <summary>
+    /// A rebalance waits for the other members, and blocks the later requests of its sender.
+    /// </summary>
     private bool MayTimeOut(NodeId sender, SimConnection connection) =>
         cluster.World.Now.MsSince(connection.WaitsSince) < ResponsesArePrompt.ResponseMaxMs
         || connection.IsHalfOpen || disturbances.HasSlowLogs || IsDelayed(sender, connection.WaitsSince)
-        || disturbances.MovedAt.PlusMs(Disturbances.SettleMs) >= connection.WaitsSince;
+        || disturbances.MovedAt.PlusMs(Disturbances.SettleMs) >= connection.WaitsSince
+        || open.Exists(call => call.Sender == sender && call.Api is ApiKey.JoinGroup or ApiKey.SyncGroup);
 
     private bool IsDelayed(NodeId sender, Instant since) =>
         !disturbances.IsQuietSince(since) || disturbances.WasTroubled(sender, since)

@@ -20,9 +20,9 @@ internal static class SettingsDraw
     public static Plan AddExtremes(Plan plan, Prng random)
     {
         var ofBrokers = Some(SettingRanges.OfBrokers(plan.HasOnlyChurn), random);
-        if (plan.Clients.Any(static client => client is TransformerPlan))
+        if (plan.Clients.Any(static client => client is TransformerPlan or GroupMemberPlan))
         {
-            // Each step of a transaction would wait for a follower's long poll, until all time out.
+            // Each commit would wait for a follower's long poll, so these clients would not finish.
             ofBrokers.RemoveAll(static setting => setting.Name == "replica.fetch.min.bytes");
         }
         var ofTopics = SettingRanges.OfTopics(withLossy: false).ToList();

@@ -38,6 +38,7 @@ internal sealed class GroupModel
         _group.Unstable = [.. host.Groups.Pending.Of(id)];
         _generations = new GenerationContract(_group);
         _targets = new TargetContract(_group);
+        _targets.Live = (Live?.Members as ConsumerMembers)?.Group ?? _targets.Live;
         _migration = new MigrationContract(_group, _generations, _targets);
         _classic = new ClassicContract(_group, _generations, NewMemberId);
         _guests = new GuestContract(_group, _targets, NewMemberId);
