@@ -69,6 +69,7 @@ internal sealed class StrictOracles : IStepWatcher
         _world.Trace.AddStepWatcher(this);
         _world.Network.Hindered = Disturbances.OnHindered;
         _world.Network.Closing = new ConnectionsStayOpen(cluster, Disturbances, _open).OnClosing;
+        _world.Network.Closing += (_, connection, _) => _errors.OnClosing(connection);
     }
 
     public Disturbances Disturbances { get; }

@@ -127,6 +127,9 @@ public sealed record Plan
     internal bool MayExpireProducers => Nodes.Any(static it => it.Settings.ContainsKey(ProducerExpiration))
         || Clients.OfType<ReconfigurerPlan>().Any(static it => it.Choices.ContainsKey(ProducerExpiration));
 
+    internal bool MayEvictSessions => PlanKnobs.Of(this).SessionEntries < long.MaxValue
+        || Nodes.Any(static it => it.Settings.ContainsKey("max.incremental.fetch.session.cache.slots"));
+
     /// <summary>Whether tenants use the topic. Its records are not in the clients' histories.</summary>
     internal bool IsOfTenants(TopicPlan topic) =>
         Clients.Any(client => client is AccessPlan && client.Topic == topic.Name);

@@ -17,7 +17,7 @@ internal sealed class ThrottlingOnlyDelays(World world, Plan plan, AccessVersion
     public void OnSessionLost(TenantCall throttled)
     {
         var all = versions.Since(throttled.Broker, throttled.SentAt);
-        if (all[0].Incarnation == all[^1].Incarnation)
+        if (all[0].Incarnation == all[^1].Incarnation && !plan.MayEvictSessions)
         {
             Fail(throttled, "lost its fetch session");
         }

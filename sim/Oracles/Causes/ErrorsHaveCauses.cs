@@ -47,6 +47,15 @@ internal sealed class ErrorsHaveCauses(Cluster cluster, Disturbances disturbance
         }
     }
 
+    /// <summary>A node that closes a connection drops its waiting batches. E2 judges the closing.</summary>
+    public void OnClosing(SimConnection connection)
+    {
+        if (connection.IsAccepted)
+        {
+            _failedProducers.Add(connection.RemoteNode);
+        }
+    }
+
     private ErrorCause CausesOf(ServedCall call)
     {
         var (sender, since) = (call.Sender, call.BeganAt);
@@ -95,8 +104,7 @@ internal sealed class ErrorsHaveCauses(Cluster cluster, Disturbances disturbance
 
     private bool HasLimit(ServedCall call) => call.Api switch
     {
-        ApiKey.Fetch => call.Server.Setting("max.incremental.fetch.session.cache.slots") is not null
-            || cluster.World.Options.Knobs.SessionEntries != Knobs.Usual.SessionEntries,
+        ApiKey.Fetch => cluster.Plan.MayEvictSessions,
         ApiKey.Produce => cluster.Plan.Clients.Any(static client => client is TunerPlan),
         _ => cluster.Plan.Clients.Any(static client => client is AccessAdminPlan { LimitsRates: true }),
     };

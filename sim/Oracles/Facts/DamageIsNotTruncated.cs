@@ -30,6 +30,9 @@ internal sealed class DamageIsNotTruncated(
             case LogTruncating truncation:
                 Of(node, truncation.Partition).Ends.RemoveAll(end => end > truncation.EndOffset);
                 break;
+            case SegmentsDeleted deleted:
+                Of(node, deleted.Partition).Ends.RemoveAll(end => end <= deleted.StartOffset);
+                break;
             case LogOpened opened:
                 Judge(world, world.Node(node), opened);
                 break;
