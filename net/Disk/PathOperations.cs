@@ -257,14 +257,14 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
             return LinuxFiles.OpenToRead(OfDirectory(path));
         }
         return !Directory.Exists(OfDirectory(path)) ? throw new DirectoryNotFoundException()
-            : OperatingSystem.IsMacOS() ? MacDirectories.Open(OfDirectory(path))
+            : OperatingSystem.IsMacOS() && !disk.IsTemporary ? MacDirectories.Open(OfDirectory(path))
             : null;
     }
 
     /// <summary>Syncs a directory, so that its entries survive a power failure.</summary>
     private void Sync(SafeFileHandle? directory)
     {
-        if (directory is null || !OperatingSystem.IsLinux())
+        if (directory is null)
         {
             return;
         }

@@ -20,7 +20,7 @@ public sealed record ShardOptions
 
     /// <summary>
     /// Avoids Linux-specific calls: uses Socket.Select instead of epoll, read and send instead of sendfile,
-    /// and fsync instead of fdatasync. Directories are not synced. Must be true outside Linux.
+    /// and fsync instead of fdatasync. Only macOS then syncs directories. Must be true outside Linux.
     /// </summary>
     public bool Portable { get; init; } = !OperatingSystem.IsLinux();
 

@@ -37,9 +37,9 @@ public sealed class WindowsDiskTests
         for (var i = 0; i < OperationsMax * OperationsMax; i++)
         {
             var bench = WithDirectory((ulong)i);
-            bench.Disk.Rename("old", "new");
+            _ = bench.Disk.Rename("old", "new");
             CrashAfter(bench, 1 + (i / OperationsMax), kind);
-            bench.Disk.List("");
+            _ = bench.Disk.List("");
             CrashAfter(bench, 1 + (i % OperationsMax), kind);
 
             var seen = OnlyDirectory(bench);
