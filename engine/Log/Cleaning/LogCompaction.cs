@@ -33,6 +33,9 @@ public sealed class LogCompaction : ISegmentSwapper
     /// <summary>Whether compaction is paused while the log is copied to another log directory.</summary>
     public bool IsPaused { get; internal set; }
 
+    /// <summary>Set during a truncation, which changes segments that a compaction would read.</summary>
+    internal bool IsTruncating { get; set; }
+
     internal bool IsRunning => _isRunning;
 
     /// <summary>
@@ -82,9 +85,11 @@ public sealed class LogCompaction : ISegmentSwapper
             // segments without an updated cleaner checkpoint, and their gaps must not count as corruption.
             await _log.LogDir.CopiedGaps.Save(_log.Partition, range.Bound);
         }
-        var outcome = _log.IsUsable && !IsPaused
+
+        // A truncation may have begun or ended since the range was chosen.
+        var outcome = _log.IsUsable && !IsPaused && !IsTruncating && range.Bound <= _store.Active.BaseOffset
             ? await RunPinned(range, settings, new RemovalRule(nowMs, removableBelow))
-            : new CleanOutcome { Status = CleanStatus.Overtaken, Reason = "log closed or being copied" };
+            : new CleanOutcome { Status = CleanStatus.Overtaken, Reason = "log closed, copied or truncated" };
         (_isRunning, _isStopped) = (false, false);
         foreach (var ended in _whenEnded)
         {

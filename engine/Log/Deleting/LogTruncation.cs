@@ -15,6 +15,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
     public async EngineTask<IoStatus> To(Offset target)
     {
         Invariant.Assert(target >= Offset.Zero);
+        log.Compaction.IsTruncating = true;
         await log.Compaction.End();
         await log.SegmentLock.Take();
         await log.Finish();
@@ -25,6 +26,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
 
     public async EngineTask<IoStatus> Fully(Offset start, ProducerStates producers)
     {
+        log.Compaction.IsTruncating = true;
         await log.Compaction.End();
         await log.SegmentLock.Take();
         await log.Finish();
@@ -51,6 +53,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         {
             log.OnFailure(status);
         }
+        log.Compaction.IsTruncating = false;
         log.SegmentLock.End();
         return status;
     }
