@@ -50,6 +50,11 @@ public sealed class LogInspection : IOracle, IDiskWatcher
         {
             _compacted.Add(DiskTree.ParentOf(request.Path));
         }
+        if (request.Kind == DiskRequestKind.Rename && status == IoStatus.Failed
+            && StoredLogLocation.PartitionOf(request.Path) is { } left)
+        {
+            _replaced.Add((disk.Node.Value, left));    // a later replica may adopt what this one has left
+        }
     }
 
     public void Run(World world)

@@ -20,7 +20,7 @@ internal static class SettingsDraw
     public static Plan AddExtremes(Plan plan, Prng random)
     {
         var ofBrokers = Some(SettingRanges.OfBrokers(plan.HasOnlyChurn), random);
-        if (plan.Clients.Any(static client => client is TransformerPlan or GroupMemberPlan))
+        if (plan.Clients.Any(static client => client is TransactionalPlan or GroupMemberPlan))
         {
             // Each commit would wait for a follower's long poll, so these clients would not finish.
             ofBrokers.RemoveAll(static setting => setting.Name == "replica.fetch.min.bytes");
