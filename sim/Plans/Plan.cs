@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text.Json.Serialization;
@@ -65,7 +66,11 @@ public sealed record Plan
     public SecurityPlan? Security { get; init; }
 
     /// <summary>Unusual values for internal limits and counters of all nodes and clients, by name.</summary>
-    public IReadOnlyDictionary<string, long>? Knobs { get; init; }
+    public SortedDictionary<string, long>? Knobs
+    {
+        get;
+        init => field = value is null ? null : new(value, StringComparer.Ordinal);
+    }
 
     /// <summary>How the disks were formatted; null if the nodes start on empty disks.</summary>
     public FormatPlan? Format { get; init; }

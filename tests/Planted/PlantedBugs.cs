@@ -151,10 +151,10 @@ internal static class PlantedBugs
         new("bound-read-twice", ["F1"], [
             new(
                 "engine/Node/Requests/Fetching/FetchReading.cs",
-                "var slice = await part.Partition!.Log.Read(from, part.Bound, limit, ",
-                "(await part.Partition!.Log.Read(from, part.Bound, limit, atLeastOne: true)).Release();\n"
+                "var slice = await log.Read(from, part.Bound, limit, ",
+                "(await log.Read(from, part.Bound, limit, atLeastOne: true)).Release();\n"
                     + "            var bound = Bound(part.Partition!);\n"
-                    + "            var slice = await part.Partition!.Log.Read(from, bound, limit, "),
+                    + "            var slice = await log.Read(from, bound, limit, "),
         ]),
 
         // The rename of the leader epoch checkpoint is not synced, so a power cut undoes it (KAFKA-3968,

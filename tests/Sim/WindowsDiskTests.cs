@@ -106,7 +106,11 @@ public sealed class WindowsDiskTests
         bench.Device.Faults = new CrashAt(bench.World, Bench.Id, operations, kind);
         bench.World.RunForMs(5_000);
         bench.Device.Faults = null;
-        bench.Crash(kind);
+        if (bench.World.Node(Bench.Id).Shard is null)
+        {
+            bench.World.Restart(Bench.Id);
+            bench.World.RunForMs(1);
+        }
     }
 
     private static string OnlyDirectory(Bench bench)

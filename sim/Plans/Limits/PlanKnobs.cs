@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Collections.Immutable;
 using System.Text.Json;
 using Testbed.Foundation;
 
@@ -36,7 +35,7 @@ internal static class PlanKnobs
             yield break;
         }
         var declared = Declared(plan with { Knobs = null });
-        foreach (var (name, value) in plan.Knobs.ToImmutableSortedDictionary(StringComparer.Ordinal))
+        foreach (var (name, value) in plan.Knobs)
         {
             if (!declared.TryGetValue(name, out var knob))
             {
@@ -51,8 +50,7 @@ internal static class PlanKnobs
 
     private static Plan With(Plan plan, string name, long value) => plan with
     {
-        Knobs = (plan.Knobs ?? TextOrder.Empty<long>())
-            .ToImmutableSortedDictionary(StringComparer.Ordinal).SetItem(name, value),
+        Knobs = new(plan.Knobs ?? new(StringComparer.Ordinal), StringComparer.Ordinal) { [name] = value },
     };
 
     private static string NameOf(string property) => JsonNamingPolicy.CamelCase.ConvertName(property);

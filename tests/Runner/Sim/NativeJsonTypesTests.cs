@@ -48,9 +48,11 @@ public sealed class NativeJsonTypesTests
         Assert.False(
             type.Namespace == typeof(ImmutableSortedDictionary).Namespace
                 && type.GenericTypeArguments.Any(static it => it.IsValueType),
-            $"Native code cannot create a {type}. Use a read-only interface.");
+            $"Native code cannot create a {type}. Use a mutable collection.");
         var info = JsonSerializerOptions.Default.GetTypeInfo(type);
-        _needed.AddRange(info.Kind == JsonTypeInfoKind.Object ? [type] : []);
+        var isConstructed = !type.IsInterface && info.CreateObject is not null
+            && info.Kind == JsonTypeInfoKind.Dictionary;
+        _needed.AddRange(info.Kind == JsonTypeInfoKind.Object || isConstructed ? [type] : []);
         _needed.AddRange(info.Converter.GetType().IsGenericType ? [info.Converter.GetType()] : []);
         Type?[] parts =
         [

@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.Collections.Immutable;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
@@ -30,7 +29,7 @@ public sealed class CarelessRunTests
         var run = new PlanRun(plan with
         {
             DurationMs = 40_000,
-            Knobs = ImmutableSortedDictionary<string, long>.Empty.Add("firstProducerEpoch", 32_765),
+            Knobs = new() { ["firstProducerEpoch"] = 32_765 },
             Nodes = [plan.Nodes[0] with { Settings = settings }],
             Clients =
             [
