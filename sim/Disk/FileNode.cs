@@ -50,6 +50,13 @@ internal sealed class FileNode(long id) : DiskNode(id)
     /// </summary>
     public int Read(long offset, Span<byte> into) => Copy(offset, into, Length, isDurable: false);
 
+    public byte[] ReadAll()
+    {
+        var bytes = new byte[Length];
+        Read(0, bytes);
+        return bytes;
+    }
+
     /// <summary>Like <see cref="Read"/>, but reads the durable contents.</summary>
     public int ReadDurable(long offset, Span<byte> into) =>
         Copy(offset, into, DurableLength, isDurable: true);

@@ -104,16 +104,7 @@ public sealed class SimDisk
     /// <summary>
     /// The contents of a file as programs see them; null when there is no such file. For oracles and tests.
     /// </summary>
-    public byte[]? Contents(string path)
-    {
-        if (Tree.Find(path) is not FileNode file)
-        {
-            return null;
-        }
-        var bytes = new byte[file.Length];
-        file.Read(0, bytes);
-        return bytes;
-    }
+    public byte[]? Contents(string path) => (Tree.Find(path) as FileNode)?.ReadAll();
 
     /// <summary>Returns the synced length of a file; 0 if the file does not exist.</summary>
     public long DurableLength(string path) => (Tree.Find(path) as FileNode)?.DurableLength ?? 0;

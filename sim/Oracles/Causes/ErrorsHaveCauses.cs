@@ -24,6 +24,7 @@ internal sealed class ErrorsHaveCauses(Cluster cluster, Disturbances disturbance
     // The first error of each sender since a partition last moved.
     private readonly Dictionary<(NodeId Sender, NodeId Server, ApiKey Api), Instant> _toldAt = [];
     private readonly HashSet<NodeId> _failedProducers = [];
+    private readonly bool _mayEvictSessions = cluster.Plan.MayEvictSessions;
 
     public void OnResponse(ServedCall call)
     {
@@ -104,7 +105,7 @@ internal sealed class ErrorsHaveCauses(Cluster cluster, Disturbances disturbance
 
     private bool HasLimit(ServedCall call) => call.Api switch
     {
-        ApiKey.Fetch => cluster.Plan.MayEvictSessions,
+        ApiKey.Fetch => _mayEvictSessions,
         ApiKey.Produce => cluster.Plan.Clients.Any(static client => client is TunerPlan),
         _ => cluster.Plan.Clients.Any(static client => client is AccessAdminPlan { LimitsRates: true }),
     };

@@ -69,9 +69,7 @@ internal sealed record StoredLogLocation(SimDisk Disk, DirectoryNode Directory)
     private string TopicId()
     {
         const string Field = "topic_id: ";
-        var file = Directory.Live.GetValueOrDefault("partition.metadata") as FileNode;
-        var bytes = new byte[file?.Length ?? 0];
-        file?.Read(0, bytes);
+        var bytes = (Directory.Live.GetValueOrDefault("partition.metadata") as FileNode)?.ReadAll() ?? [];
         return Encoding.ASCII.GetString(bytes).Split('\n')
             .FirstOrDefault(static line => line.StartsWith(Field, StringComparison.Ordinal)) ?? "";
     }
