@@ -27,7 +27,8 @@ public sealed class DirectoryLock : IDisposable
 
     /// <summary>The HResult of a file that is locked: ERROR_SHARING_VIOLATION or EWOULDBLOCK.</summary>
     private static readonly int Locked =
-        OperatingSystem.IsWindows() ? unchecked((int)0x80070020) : OperatingSystem.IsLinux() ? 11 : 35;
+        OperatingSystem.IsWindows() ? DiskFailures.WindowsSharingViolation
+        : OperatingSystem.IsLinux() ? 11 : 35;
 
     /// <summary>Windows must keep out only writers, so that the file can be read and deleted.</summary>
     private static readonly FileShare Exclusive =

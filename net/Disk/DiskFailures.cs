@@ -7,6 +7,8 @@ namespace Testbed.Net;
 /// <summary>Classifies file system exceptions and maps them to the engine's I/O status.</summary>
 internal static class DiskFailures
 {
+    public const int WindowsSharingViolation = unchecked((int)0x80070020);
+
     // If .NET has no specific exception type for an errno, it throws an IOException with errno as HResult.
     private const int SystemFilesErrno = 23;
     private const int ProcessFilesErrno = 24;
@@ -18,7 +20,6 @@ internal static class DiskFailures
     private const int MacQuotaErrno = 69;
     private const int WindowsFiles = unchecked((int)0x80070004);
     private const int WindowsAccessDenied = unchecked((int)0x80070005);
-    private const int WindowsSharingViolation = unchecked((int)0x80070020);
     private const int WindowsDiskFull = unchecked((int)0x80070070);
     private const int WindowsHandleDiskFull = unchecked((int)0x80070027);
 

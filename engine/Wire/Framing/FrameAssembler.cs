@@ -23,6 +23,8 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     public const int FreshMaxBytes = 256 * 1024;
 
     private const int LengthBytes = sizeof(int);
+    private const int BufferMinBytes = 16 * 1024;
+    private const int FullRoomMinBytes = 1024;
     internal const int GrowthFactor = 4;    // growing copies about a third of a frame's size in total
     private const int FramesPerBuffer = 4;    // so that pipelined requests share a receive
 
@@ -49,10 +51,10 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
 
     private int FreshBytes => FreshMaxBytes >> Halvings;
 
-    private int RoomMinBytes => 1024 >> Halvings;
+    private int RoomMinBytes => FullRoomMinBytes >> Halvings;
 
     /// <summary>The size of the next buffer.</summary>
-    private int UsualBytes => Math.Max(_learnedBytes, (16 * 1024) >> Halvings);
+    private int UsualBytes => Math.Max(_learnedBytes, BufferMinBytes >> Halvings);
 
     private bool IsLarge => _buffer!.Capacity > FreshBytes;
 
