@@ -238,6 +238,11 @@ internal static class ApiTable
     private static ApiRow<TRequest> Row<TRequest>()
         where TRequest : class, IRequest<TRequest> => new();
 
+    /// <summary>Starts the row of an API of share groups or streams groups.</summary>
+    private static ApiRow<TRequest> NewerRow<TRequest>()
+        where TRequest : class, IRequest<TRequest> =>
+        Row<TRequest>().AdvertisedIf(static node => node.Shard.Knobs.HasNewerGroups);
+
     private static IResponse RefuseLogin(NodeContext node, IRequest request, RequestAccess access) =>
         ErrorResponses.To(request, access.Version, ErrorCode.IllegalSaslState, NoLogin);
 }

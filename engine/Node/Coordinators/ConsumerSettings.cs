@@ -32,24 +32,19 @@ internal static class ConsumerSettings
         return known.Count > 0 ? known : [Groups.Assignors.Default];
     }
 
+    public static GroupSettings SettingsOf(string groupId, NodeContext node) =>
+        new(node.Image.Configs(new ConfigResource(ConfigResourceType.Group, groupId)), node.Values.InForce);
+
     public static ConsumerGroupConfig Of(string groupId, NodeContext node)
     {
-        var own = node.Image.Configs(new ConfigResource(ConfigResourceType.Group, groupId));
-        var broker = node.Values.InForce;
+        var settings = SettingsOf(groupId, node);
         var (one, all) = (Setting.GroupOverride, Setting.Group);
         return new ConsumerGroupConfig(
-            Bounded(one.ConsumerSessionTimeoutMs, all.ConsumerSessionTimeoutMs,
+            settings.Bounded(one.ConsumerSessionTimeoutMs, all.ConsumerSessionTimeoutMs,
                 all.ConsumerMinSessionTimeoutMs, all.ConsumerMaxSessionTimeoutMs),
-            Bounded(one.ConsumerHeartbeatIntervalMs, all.ConsumerHeartbeatIntervalMs,
+            settings.Bounded(one.ConsumerHeartbeatIntervalMs, all.ConsumerHeartbeatIntervalMs,
                 all.ConsumerMinHeartbeatIntervalMs, all.ConsumerMaxHeartbeatIntervalMs),
-            Bounded(one.ConsumerAssignmentIntervalMs, all.ConsumerAssignmentIntervalMs,
+            settings.Bounded(one.ConsumerAssignmentIntervalMs, all.ConsumerAssignmentIntervalMs,
                 all.ConsumerMinAssignmentIntervalMs, all.ConsumerMaxAssignmentIntervalMs));
-
-        int Bounded(Setting<int> ofGroup, Setting<int> usual, Setting<int> least, Setting<int> most)
-        {
-            var value =
-                own.TryGetValue(ofGroup.Name, out var it) ? ofGroup.Parse(it.Trim()) : broker.Get(usual);
-            return int.Max(broker.Get(least), int.Min(value, broker.Get(most)));
-        }
     }
 }

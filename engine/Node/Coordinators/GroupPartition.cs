@@ -118,6 +118,8 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorPartition, IDeadl
 
     public ConsumerGroupConfig ConfigOf(string groupId) => ConsumerSettings.Of(groupId, _node);
 
+    GroupSettings IGroupHost.SettingsOf(string groupId) => ConsumerSettings.SettingsOf(groupId, _node);
+
     public void WakeBy(string groupId, Instant at)
     {
         if (!IsClosed)

@@ -1,3 +1,4 @@
+using System;
 using Testbed.Foundation;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -110,6 +111,21 @@ public sealed class GroupReplay(GroupTable table, GroupCoordinatorConfig terms, 
         var group = table.FindOrAdd(id);
         group.Members = new ClassicMembers(
             value is null ? new ClassicGroup(id) : ClassicRecords.Read(id, value), terms, host);
+        table.DropIfVoid(group);
+    }
+
+    /// <summary>Replays a record of a share group or streams group.</summary>
+    internal void Add<T>(string id, ICoordinatorKey key, ICoordinatorValue? value, Func<T> create)
+        where T : class, IHeartbeatMembers
+    {
+        if (value is null && table.Find(id)?.Members is not T)
+        {
+            return;
+        }
+        var group = table.FindOrAdd(id);
+        var members = group.Members as T ?? create();
+        members.Apply(key, value);
+        group.Members = members.IsVoid ? new ClassicMembers(new ClassicGroup(id), terms, host) : members;
         table.DropIfVoid(group);
     }
 

@@ -67,7 +67,7 @@ public sealed class GroupTable
         }
     }
 
-    /// <summary>Notifies the consumer groups that topics were created, expanded or deleted.</summary>
+    /// <summary>Notifies the groups that topics were created, expanded or deleted.</summary>
     public void OnTopicsChanged(IReadOnlyCollection<GroupTopic> changed)
     {
         foreach (var group in All.ToList())
@@ -75,6 +75,11 @@ public sealed class GroupTable
             if (group.Members is ConsumerMembers consumers)
             {
                 consumers.OnTopicsChanged(changed);
+                Settle(group);
+            }
+            else if (group.Members is IHeartbeatMembers members)
+            {
+                members.OnTopicsChanged();
                 Settle(group);
             }
         }

@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using Testbed.Foundation;
+using Testbed.Node.Settings;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -18,6 +20,10 @@ public interface IGroupHost
 
     /// <summary>Returns the current settings of a consumer group, which can change at run time.</summary>
     ConsumerGroupConfig ConfigOf(string groupId);
+
+    /// <summary>Share groups and streams groups call this for their current settings.</summary>
+    internal GroupSettings SettingsOf(string groupId) => new(
+        ImmutableSortedDictionary<string, string>.Empty, new(Setting.NodeTable, new(StringComparer.Ordinal)));
 
     /// <summary>Returns a new unique id.</summary>
     Uuid NewId();

@@ -271,7 +271,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
             }
             draft.Add(record);
         }
-        foreach (var (feature, level) in Features.OfNewCluster)
+        foreach (var (feature, level) in Features.OfNewClusterWith(_shard.Knobs))
         {
             if (!_quorum.BootstrapRecords.OfType<FeatureLevelRecord>().Any())
             {

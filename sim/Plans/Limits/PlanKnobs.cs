@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Text.Json;
 using Testbed.Foundation;
 
@@ -8,7 +9,10 @@ namespace Testbed.Sim.Plans;
 /// <summary>Draws, validates and applies <see cref="Plan.Knobs"/>.</summary>
 internal static class PlanKnobs
 {
-    public static Knobs Of(Plan plan) => plan.Knobs is null ? Knobs.Usual : new Knobs(new Choice(plan));
+    public static Knobs Of(Plan plan) => new(plan.Knobs is null ? new UsualKnobChoice() : new Choice(plan))
+    {
+        HasNewerGroups = plan.Clients.OfType<INewerGroupsPlan>().Any(),
+    };
 
     /// <summary>
     /// Turns a random share of the knobs, because one small limit can hide the code behind another.
@@ -74,3 +78,6 @@ internal static class PlanKnobs
         }
     }
 }
+
+/// <summary>Marks the plan of a client that needs share groups or streams groups.</summary>
+internal interface INewerGroupsPlan;

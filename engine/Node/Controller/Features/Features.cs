@@ -1,10 +1,12 @@
+using System.Collections.Generic;
 using System.Collections.Immutable;
+using System.Linq;
+using Testbed.Foundation;
 
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// The feature levels that this node supports and that a new cluster starts with (KIP-584). Unimplemented
-/// features start at level 0, so that clients do not rely on them.
+/// The feature levels that this node supports and that a new cluster starts with (KIP-584).
 /// </summary>
 public static class Features
 {
@@ -24,6 +26,12 @@ public static class Features
     /// </summary>
     public const string IgnoresCase = "testbed.names.ignore.case";
 
+    /// <summary>Level 1 enables share groups (KIP-932).</summary>
+    internal const string ShareVersion = "share.version";
+
+    /// <summary>Level 1 enables streams groups (KIP-1071).</summary>
+    internal const string StreamsVersion = "streams.version";
+
     /// <summary>The supported ranges, in ordinal order of feature name.</summary>
     public static ImmutableArray<FeatureRange> Supported { get; } =
     [
@@ -31,8 +39,8 @@ public static class Features
         new(GroupVersion, 0, 1),
         new(KraftVersion, 0, 1),
         new(MetadataVersion, 7, MetadataVersions.MetadataVersion),
-        new("share.version", 0, 1),
-        new("streams.version", 0, 1),
+        new(ShareVersion, 0, 1),
+        new(StreamsVersion, 0, 1),
         new(TransactionVersion, 0, 2),
     ];
 
@@ -43,7 +51,13 @@ public static class Features
         (EligibleLeaderReplicas, 1),
         (GroupVersion, 1),
         (TransactionVersion, 2),
+        (ShareVersion, 1),
+        (StreamsVersion, 1),
     ];
+
+    /// <inheritdoc cref="Knobs.HasNewerGroups"/>
+    internal static IEnumerable<(string Name, short Level)> OfNewClusterWith(Knobs knobs) =>
+        OfNewCluster.Where(it => knobs.HasNewerGroups || it.Name is not (ShareVersion or StreamsVersion));
 }
 
 /// <summary>The inclusive range of levels that a node supports for a feature.</summary>

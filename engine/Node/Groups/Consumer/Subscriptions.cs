@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Testbed.Foundation;
 
 namespace Testbed.Node.Groups;
 
@@ -58,20 +57,7 @@ internal sealed class Subscriptions(ConsumerGroup group, IGroupHost host)
     /// <summary>
     /// Hashes the names, ids and partition counts of the subscribed topics. Returns 0 if none of them exists.
     /// </summary>
-    public long Hash()
-    {
-        var hash = StableHash.Seed;
-        var isEmpty = true;
-        foreach (var topic in AllNames().Select(host.Topics.Find).OfType<GroupTopic>())
-        {
-            hash = StableHash.Add(hash, topic.Name);
-            hash = StableHash.Add(hash, unchecked((long)topic.Id.High));
-            hash = StableHash.Add(hash, unchecked((long)topic.Id.Low));
-            hash = StableHash.Add(hash, topic.Partitions);
-            isEmpty = false;
-        }
-        return isEmpty ? 0 : unchecked((long)StableHash.Finish(hash));
-    }
+    public long Hash() => TopicsHash.Of(AllNames(), host.Topics);
 
     /// <summary>Resolves new patterns and deletes the patterns that no member uses any more.</summary>
     public void OnMembersChanged(GroupChanges changes)

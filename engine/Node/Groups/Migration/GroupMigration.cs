@@ -15,12 +15,12 @@ public sealed class GroupMigration(GroupCoordinatorConfig terms, IGroupHost host
     /// </summary>
     public HeartbeatResult? BeginConsumers(Group group, HeartbeatCommand request)
     {
-        if (group.Members is ReservedMembers reserved)
+        if (group.Members is ReservedMembers or IHeartbeatMembers)
         {
             return new HeartbeatResult(
                 ErrorCode.GroupIdNotFound,
-                $"Group {group.Id} is not a consumer group, but a {reserved.GroupType} group that Kafka has "
-                    + "stored. Use another group.id, or delete the group");
+                $"Group {group.Id} is not a consumer group, but a {group.Members.GroupType} group. "
+                    + "Use another group.id, or delete the group");
         }
         if (group.Members is not ClassicMembers classic)
         {

@@ -72,6 +72,7 @@ internal sealed class CoordinatorRoom(
         {
             ClassicMembers classic => classic.Group.Members.Count,
             ConsumerMembers consumers => consumers.Group.Members.Count,
+            IHeartbeatMembers members => members.Count,
             _ => 0,
         };
         return long.Max(count, 1) * bytes > _memory.GroupBytes ? TooLarge(ErrorCode.GroupMaxSizeReached)
