@@ -146,6 +146,15 @@ internal sealed class Knobs(IKnobChoice choice)
     /// <summary>The first epoch of a new transactional id. After 32766 it gets a new producer id.</summary>
     public int FirstProducerEpoch { get; } = choice.Of(0, short.MaxValue - 12, short.MaxValue - 1);
 
+    /// <summary>An acquisition lock lasts share.record.lock.duration.ms, halved this often.</summary>
+    public int ShareLockHalvings { get; } = choice.Of(0, 1, 2);
+
+    /// <summary>An upper bound for share.partition.max.record.locks.</summary>
+    public int ShareRecordLocks { get; } = choice.Of(int.MaxValue, 4, 30);
+
+    /// <summary>The time between two prunings of a __share_group_state partition.</summary>
+    public int SharePruneMs { get; } = choice.Of(300_000, 200, 2_000);
+
     // Counters
 
     public int FirstCorrelationId { get; } = choice.Of(0, int.MaxValue - 50, int.MaxValue);
