@@ -37,6 +37,8 @@ public sealed class Admin(ClusterClient cluster)
 
     public LogDirectoryAdmin LogDirectories { get; } = new(cluster);
 
+    public ShareGroupAdmin ShareGroups { get; } = new(cluster);
+
     public FeatureAdmin Features { get; } = new(cluster);
 
     /// <summary>The voters of the metadata quorum.</summary>

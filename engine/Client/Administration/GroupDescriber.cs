@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -35,6 +36,27 @@ internal sealed class GroupDescriber(ClusterClient cluster)
                     : found;
             }
         }
+    }
+
+    public async EngineTask<AdminResult<GroupDescription>> DescribeShare(string groupId, long timeoutMs)
+    {
+        var coordinator = new CoordinatorLink(cluster, groupId);
+        var result = await coordinator.Ask<ShareGroupDescribeResponse>(
+            new ShareGroupDescribeRequest { GroupIds = [groupId] },
+            timeoutMs,
+            static it => (it.Groups[0].ErrorCode, it.Groups[0].ErrorMessage));
+        return result.With(it => WithCoordinator(Read(it.Groups[0]), coordinator));
+    }
+
+    /// <summary>The assignment of a member has the input partitions of its active tasks.</summary>
+    public async EngineTask<AdminResult<GroupDescription>> DescribeStreams(string groupId, long timeoutMs)
+    {
+        var coordinator = new CoordinatorLink(cluster, groupId);
+        var result = await coordinator.Ask<StreamsGroupDescribeResponse>(
+            new StreamsGroupDescribeRequest { GroupIds = [groupId] },
+            timeoutMs,
+            static it => (it.Groups[0].ErrorCode, it.Groups[0].ErrorMessage));
+        return result.With(it => WithCoordinator(Read(it.Groups[0]), coordinator));
     }
 
     private async EngineTask<AdminResult<GroupDescription>> DescribeModern(
@@ -106,6 +128,50 @@ internal sealed class GroupDescriber(ClusterClient cluster)
             AssignmentEpoch = group.AssignmentEpoch,
         };
     }
+
+    private static GroupDescription Read(ShareGroupDescribeResponseDescribedGroup group)
+    {
+        var described = group.Members;
+        var members =
+            from it in described
+            let partitions = it.Assignment.TopicPartitions.SelectMany(
+                static topic => topic.Partitions,
+                static (topic, index) => new TopicPartition(topic.TopicName, index))
+            select Member(it.MemberId, it.ClientId, it.ClientHost, it.MemberEpoch, partitions);
+        return new(group.GroupId, GroupDescription.Share, group.GroupState, group.AssignorName, [.. members])
+        {
+            Epoch = group.GroupEpoch,
+            AssignmentEpoch = group.AssignmentEpoch,
+        };
+    }
+
+    private static GroupDescription Read(StreamsGroupDescribeResponseDescribedGroup group)
+    {
+        var parts = group.Topology?.Subtopologies ?? [];
+        var members = group.Members.ConvertAll(it =>
+            Member(it.MemberId, it.ClientId, it.ClientHost, it.MemberEpoch, Inputs(it.Assignment)) with
+            {
+                InstanceId = it.InstanceId,
+            });
+        return new(group.GroupId, "streams", group.GroupState, group.AssignorName ?? "", members)
+        {
+            Epoch = group.GroupEpoch,
+            AssignmentEpoch = group.AssignmentEpoch,
+            Streams = group,
+        };
+
+        IEnumerable<TopicPartition> Inputs(StreamsGroupDescribeResponseAssignment assignment) =>
+            from tasks in assignment.ActiveTasks
+            from part in parts
+            where part.SubtopologyId == tasks.SubtopologyId
+            from topic in part.SourceTopics.Concat(part.RepartitionSourceTopics.Select(static it => it.Name))
+            from index in tasks.Partitions
+            select new TopicPartition(topic, index);
+    }
+
+    private static GroupMemberDescription Member(
+        string id, string clientId, string host, int epoch, IEnumerable<TopicPartition> partitions) =>
+        new(id, null, clientId, host, [.. partitions.Order()]) { Epoch = epoch };
 
     private static List<TopicPartition> Read(ConsumerGroupDescribeResponseAssignment group)
     {
