@@ -140,9 +140,11 @@ public static class CommandLine
             TopicsCommand.Build(output),
             ProduceCommand.Build(output),
             ConsumeCommand.Build(output),
+            ConsumeCommand.Build(output, new ShareConsumeFlags()),
             SchemasCommand.Build(output),
             OffsetsCommand.Build(output),
-            GroupsCommand.Build(output),
+            GroupsCommand.Build(output, new GroupsPrinter(output)),
+            GroupsCommand.Build(output, new ShareGroupsPrinter(output)),
             ListGroupsCommand.Build(output),
             TransactionsCommand.Build(output),
             ConfigsCommand.Build(output),
@@ -163,6 +165,7 @@ public static class CommandLine
             new Command("perf", "Measures how fast a cluster writes and reads.")
             {
                 PerfProduceCommand.Build(output), PerfConsumeCommand.Build(output),
+                PerfShareConsumeCommand.Build(output),
             },
             LogCommand.Build(output),
             SimCommand.Build(output),

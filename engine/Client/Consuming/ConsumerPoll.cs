@@ -41,7 +41,11 @@ public readonly record struct ConsumedRecord(
     TimestampType TimestampType,
     ReadOnlyMemory<byte>? Key,
     ReadOnlyMemory<byte>? Value,
-    IReadOnlyList<ConsumedHeader> Headers);
+    IReadOnlyList<ConsumedHeader> Headers)
+{
+    /// <summary>The delivery count in a share group; otherwise 0.</summary>
+    internal short DeliveryCount { get; init; }
+}
 
 /// <summary>A header of a consumed record.</summary>
 public readonly record struct ConsumedHeader(string Key, ReadOnlyMemory<byte>? Value);

@@ -58,6 +58,29 @@ internal sealed class CoordinatorLink(
     }
 
     /// <summary>
+    /// Sends a request that is harmless to repeat, and retries retriable errors until the timeout.
+    /// </summary>
+    public async EngineTask<AdminResult<TResponse>> Ask<TResponse>(
+        IRequest request, long timeoutMs, Func<TResponse, (ErrorCode, string?)> errorOf)
+        where TResponse : class, IResponse<TResponse>
+    {
+        var deadline = cluster.Shard.Now.PlusMs(timeoutMs);
+        var backoff = cluster.NewBackoff("client.group-retry");
+        AdminResult<TResponse> result;
+        do
+        {
+            var reply = await Send<TResponse>(request, new RequestOptions(cluster.LeftMs(deadline)));
+            result = reply.TryResponse(out var response)
+                ? AdminResult<TResponse>.Of([errorOf(response)], response)
+                : AdminResult<TResponse>.Failed(reply.Error);
+            OnResponse(result.Error);
+        }
+        while (await cluster.PauseToRetry(result.Error, backoff, deadline));
+
+        return result;
+    }
+
+    /// <summary>
     /// Sends a request, retries retriable errors until the timeout, and discards the response.
     /// </summary>
     public async EngineTask SendWithRetries<TResponse>(

@@ -9,7 +9,7 @@ namespace Testbed.Client;
 /// <param name="Ranges">The acknowledgements, in offset order.</param>
 /// <param name="Error">None if the broker has stored them. Otherwise the records may come again.</param>
 public sealed record AcknowledgeResult(
-    TopicPartition Partition, IReadOnlyList<AcknowledgedRange> Ranges, ErrorCode Error)
+    TopicPartition Partition, IReadOnlyList<AcknowledgedSpan> Ranges, ErrorCode Error)
 {
     /// <summary>True if the acknowledgements may have taken effect despite the error.</summary>
     public bool MayBeStored => Error is not (ErrorCode.None or ErrorCode.InvalidRecordState
@@ -21,7 +21,7 @@ public sealed record AcknowledgeResult(
 }
 
 /// <summary>Consecutive offsets with the same acknowledgement. Both ends are inclusive.</summary>
-public readonly record struct AcknowledgedRange(Offset First, Offset Last, AcknowledgeType Type);
+public readonly record struct AcknowledgedSpan(Offset First, Offset Last, AcknowledgeType Type);
 
 /// <summary>What a member of a share group says about a record. The numbers are Kafka's.</summary>
 public enum AcknowledgeType

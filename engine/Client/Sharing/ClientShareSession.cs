@@ -37,7 +37,7 @@ internal sealed class ClientShareSession(NodeId node, string memberId, ShareOpti
 
     public bool HasRenewals => _unsent.Values.Any(static it => it.HasRenewals);
 
-    public void Add(ShareTarget target, AcknowledgedRange range)
+    public void Add(ShareTarget target, AcknowledgedSpan range)
     {
         if (!_unsent.TryGetValue(target, out var unsent))
         {

@@ -38,7 +38,8 @@ internal sealed class ShareDelivery(ClientShareSession session, ShareTarget targ
                 if (read[index] is var record && record.Offset >= next)
                 {
                     Add(next, record.Offset, AcknowledgeType.Gap);
-                    Records.Add(new(record, range.DeliveryCount) { Delivery = this, Index = Records.Count });
+                    record = record with { DeliveryCount = range.DeliveryCount };
+                    Records.Add(new(record) { Delivery = this, Index = Records.Count });
                     _isSettled.Add(false);
                     next = record.Offset + 1;
                 }
@@ -77,7 +78,7 @@ internal sealed class ShareDelivery(ClientShareSession session, ShareTarget targ
     {
         if (first < end)
         {
-            session.Add(target, new AcknowledgedRange(first, end - 1, type));
+            session.Add(target, new AcknowledgedSpan(first, end - 1, type));
         }
     }
 }

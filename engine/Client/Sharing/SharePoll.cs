@@ -20,10 +20,11 @@ public readonly record struct SharePoll(
 }
 
 /// <summary>A record that a broker has locked for one member of a share group.</summary>
-/// <param name="Record">The record.</param>
-/// <param name="DeliveryCount">1 for the first delivery. A change of leader can repeat a count.</param>
-public readonly record struct ShareRecord(ConsumedRecord Record, int DeliveryCount)
+public readonly record struct ShareRecord(ConsumedRecord Record)
 {
+    /// <summary>1 for the first delivery. A change of leader can repeat a count.</summary>
+    public int DeliveryCount => Record.DeliveryCount;
+
     internal ShareDelivery? Delivery { get; init; }
 
     /// <summary>The record's position in its delivery.</summary>

@@ -7,13 +7,13 @@ namespace Testbed.Client;
 /// <summary>Collects the acknowledgements of one partition for the next request.</summary>
 internal sealed class UnsentAcknowledgements
 {
-    private readonly List<AcknowledgedRange> _final = [];
+    private readonly List<AcknowledgedSpan> _final = [];
     private readonly SortedSet<Offset> _renewed = [];
 
     public bool HasRenewals => _renewed.Count > 0;
 
     /// <summary>Adds a range. A renewal covers one offset.</summary>
-    public void Add(AcknowledgedRange range)
+    public void Add(AcknowledgedSpan range)
     {
         if (range.Type == AcknowledgeType.Renew)
         {
@@ -29,10 +29,10 @@ internal sealed class UnsentAcknowledgements
     /// Returns ascending ranges without overlaps, as brokers require. A member can hold two deliveries of one
     /// record after its first lock has expired.
     /// </summary>
-    public List<AcknowledgedRange> ToRanges()
+    public List<AcknowledgedSpan> ToRanges()
     {
-        var ranges = new List<AcknowledgedRange>();
-        var renewals = _renewed.Select(static it => new AcknowledgedRange(it, it, AcknowledgeType.Renew));
+        var ranges = new List<AcknowledgedSpan>();
+        var renewals = _renewed.Select(static it => new AcknowledgedSpan(it, it, AcknowledgeType.Renew));
         foreach (var range in _final.Concat(renewals).OrderBy(static it => it.First.Value))
         {
             var first = ranges is [.., var last] ? Offset.Max(range.First, last.Last + 1) : range.First;
@@ -45,7 +45,7 @@ internal sealed class UnsentAcknowledgements
         return ranges;
     }
 
-    private static void Append(List<AcknowledgedRange> ranges, AcknowledgedRange range)
+    private static void Append(List<AcknowledgedSpan> ranges, AcknowledgedSpan range)
     {
         if (ranges is [.., var last] && last.Type == range.Type && last.Last + 1 == range.First)
         {

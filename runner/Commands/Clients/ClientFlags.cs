@@ -75,7 +75,8 @@ internal sealed class ClientFlags
 
     /// <summary>One file may serve all commands, so none warns about the settings of another.</summary>
     public static bool IsOfClient(string name) =>
-        ProducerSettings.Readers.Has(name) || ConsumeSettings.Has(name) || RegistryTarget.Has(name);
+        ProducerSettings.Readers.Has(name) || ConsumeSettings.Has(name) || RegistryTarget.Has(name)
+        || ShareConsumeSettings.Has(name);
 
     public void AddTo(Command command)
     {

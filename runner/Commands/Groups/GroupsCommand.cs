@@ -13,7 +13,7 @@ namespace Testbed.Runner.Commands;
 
 /// <summary>
 /// `testbed groups`: lists, describes and deletes groups, and resets or deletes their offsets, as
-/// kafka-consumer-groups.sh does.
+/// kafka-consumer-groups.sh does. A dialect turns it into the command for another family of groups.
 /// </summary>
 internal sealed class GroupsCommand
 {
@@ -21,12 +21,14 @@ internal sealed class GroupsCommand
     private readonly ParseResult _parsed;
     private readonly Output _output;
     private readonly GroupsPrinter _printer;
+    private readonly IGroupsDialect _dialect;
     private readonly GroupsJson? _json;    // null without --json
     private readonly long _timeoutMs;
     private readonly List<string> _problems = [];    // reported after the other groups are done
 
-    private GroupsCommand(GroupsFlags flags, Output output, ParseResult parsed)
+    private GroupsCommand(GroupsFlags flags, IGroupsDialect dialect, Output output, ParseResult parsed)
     {
+        _dialect = dialect;
         _flags = flags;
         _parsed = parsed;
         _output = output;
@@ -35,13 +37,16 @@ internal sealed class GroupsCommand
         _timeoutMs = parsed.GetValue(flags.TimeoutMs) ?? ClientSession.QueryTimeoutMs;
     }
 
-    public static Command Build(Output output)
+    private GroupFamily Family => _dialect.Family;
+
+    public static Command Build(Output output, IGroupsDialect dialect)
     {
-        var flags = new GroupsFlags();
+        var flags = new GroupsFlags(dialect.Family);
         var command = new Command(
-            "groups", "Lists, describes and deletes consumer groups, and resets or deletes their offsets.");
+            dialect.Family.Command,
+            $"Lists, describes and deletes {dialect.Family.Name} groups, and resets or deletes their offsets.");
         flags.AddTo(command);
-        command.SetAction((parsed, cancel) => new GroupsCommand(flags, output, parsed).Run(cancel));
+        command.SetAction((parsed, cancel) => new GroupsCommand(flags, dialect, output, parsed).Run(cancel));
         return command;
     }
 
@@ -55,13 +60,15 @@ internal sealed class GroupsCommand
             return ExitCode.Ok;
         }
         await using var session = new ClientSession(_flags.Client.Target(_parsed));
-        var queries = new GroupAdminQueries(session, _timeoutMs, cancel);
+        var queries = new GroupAdminQueries(session, _timeoutMs, cancel) { Family = Family };
         await session.FindBrokers(cancel);
         var work = _flags.Verb(_parsed) switch
         {
             GroupsVerb.List => List(queries),
             GroupsVerb.Describe => Describe(queries),
-            GroupsVerb.ResetOffsets => Reset(session, queries, cancel),
+            GroupsVerb.ResetOffsets => Reset(queries),
+            GroupsVerb.DeleteOffsets when Family == GroupFamily.Share =>
+                DeleteStarts(session, queries, cancel),
             GroupsVerb.DeleteOffsets => DeleteOffsets(session, queries, cancel),
             _ => Delete(session, queries, cancel),
         };
@@ -89,7 +96,7 @@ internal sealed class GroupsCommand
         {
             _parsed.Warn(warning);
         }
-        return groups;
+        return [.. groups.Where(it => GroupFamily.Of(it) == Family)];
     }
 
     /// <summary>Works on each group, also after another group has failed.</summary>
@@ -112,12 +119,13 @@ internal sealed class GroupsCommand
     /// True for consumer groups and for groups that only store offsets. False for other protocol types, such
     /// as Kafka Connect workers.
     /// </summary>
-    private static bool IsOfConsumers(GroupListing group) => group.ProtocolType is "consumer" or "";
+    private bool IsOfConsumers(GroupListing group) =>
+        Family != GroupFamily.Consumer || group.ProtocolType is "consumer" or "";
 
     private async Task List(GroupAdminQueries queries)
     {
-        var states = GroupsFlags.Filter(_parsed.GetValue(_flags.State));
-        var types = GroupsFlags.Filter(_parsed.GetValue(_flags.Type));
+        var states = _flags.Filter(_parsed.GetValue(_flags.State));
+        var types = _flags.Filter(_parsed.GetValue(_flags.Type));
         var groups = (await All(queries)).Where(group =>
             (states.Count == 0 || states.Contains(group.State))
             && (types.Count == 0 || types.Contains(group.Type, StringComparer.OrdinalIgnoreCase))).ToList();
@@ -162,24 +170,24 @@ internal sealed class GroupsCommand
         {
             if (group.Members.Count == 0)
             {
-                _output.Error.WriteLine($"\nConsumer group '{group.Id}' has no active members.");
+                _output.Error.WriteLine($"\n{Family.Title} group '{group.Id}' has no active members.");
             }
             if (withMembers)
             {
-                _printer.PrintMembers(group, isVerbose);
+                _dialect.PrintMembers(group, isVerbose);
             }
             else if (withState)
             {
-                _printer.PrintState(group, isVerbose);
+                _dialect.PrintState(group, isVerbose);
             }
             else
             {
-                _printer.PrintOffsets(group, progress, isVerbose);
+                _dialect.PrintOffsets(group, progress, isVerbose);
             }
         }
     }
 
-    private async Task Reset(ClientSession session, GroupAdminQueries queries, CancellationToken cancel)
+    private async Task Reset(GroupAdminQueries queries)
     {
         var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         var (file, isDone) = (_flags.Reset.File(_parsed), _parsed.GetValue(_flags.Reset.Execute));
@@ -189,16 +197,22 @@ internal sealed class GroupsCommand
         names = file is not null && _parsed.GetValue(_flags.AllGroups) ? NamedBy(file, names) : names;
         await ForEach(names, async name =>
         {
-            if (await queries.Find(name) is { Members.Count: > 0 } group)
+            var group = await queries.Find(name);
+            if (group is null && await queries.Mismatch(name) is { } mismatch)
+            {
+                throw mismatch;
+            }
+
+            if (group is { Members.Count: > 0 })
             {
                 throw new CommandException($"Assignments can only be reset if the group '{name}' is "
                     + $"inactive, but the current state is {group.State}. Stop its members. To list them: "
-                    + $"testbed groups --describe --members --group {name}");
+                    + $"testbed {Family.Command} --describe --members --group {name}");
             }
             var offsets = await reset.Plan(name, _flags.Topics(_parsed));
             if (isDone)
             {
-                await Set(session, name, offsets, cancel);
+                await queries.Alter(name, offsets);
             }
             plans.Add((name, offsets));
         });
@@ -222,23 +236,6 @@ internal sealed class GroupsCommand
             _parsed.Warn($"no line is for group '{name}', so it keeps its offsets");
         }
         return [.. all.Where(name => file.Of(name) is not null)];
-    }
-
-    private async Task Set(
-        ClientSession session, string group, SortedDictionary<TopicPartition, Offset> plan,
-        CancellationToken cancel)
-    {
-        var offsets = new SortedDictionary<TopicPartition, OffsetAndMetadata>();
-        foreach (var (partition, offset) in plan)
-        {
-            offsets.Add(partition, new OffsetAndMetadata(offset));
-        }
-        var result = await session.Run(
-            cluster => new Admin(cluster).AlterGroupOffsets(group, offsets, _timeoutMs), cancel);
-        if (!result.IsOk)
-        {
-            throw GroupAdminQueries.Failure(group, result.Error);
-        }
     }
 
     private void Print(
@@ -285,7 +282,7 @@ internal sealed class GroupsCommand
                 $"group '{name}': the offset of {one.Key} was not deleted: {ClientErrors.Words(one.Value)}"));
             if (result.Refused.Count == 0)
             {
-                _problems.Add(GroupAdminQueries.Failure(name, result.Error).Message);
+                _problems.Add(GroupAdminQueries.Failure(name, result.Error, null, Family).Message);
             }
             else if (result.Refused.Count < partitions.Count)
             {
@@ -295,24 +292,47 @@ internal sealed class GroupsCommand
         _json?.PrintDeleted(done);
     }
 
+    /// <summary>Deletes the state that share groups have for whole topics.</summary>
+    private async Task DeleteStarts(ClientSession session, GroupAdminQueries queries, CancellationToken cancel)
+    {
+        var topics = _flags.Topics(_parsed).Select(static it => it.Topic).Distinct().ToList();
+        var done = new List<string>();
+        await ForEach(await Names(queries), async name =>
+        {
+            await queries.Describe(name);
+            var result = await session.Run(
+                it => new Admin(it).ShareGroups.DeleteOffsets(name, topics, _timeoutMs), cancel);
+            var outcomes =
+                result.Value ?? throw GroupAdminQueries.Failure(name, result.Error, result.Message, Family);
+            if (_json is null)
+            {
+                new ShareGroupsPrinter(_output).PrintDeletion(outcomes);
+            }
+
+            done.Add(outcomes.FirstOrDefault(static it => it.Error != ErrorCode.None) is { } failed
+                ? throw new CommandException($"group '{name}': the offsets of '{failed.Name}' were not "
+                    + $"deleted: {failed.Message ?? ClientErrors.Words(failed.Error)}")
+                : name);
+        });
+        _json?.PrintDeleted(done);
+    }
+
     /// <summary>Deletes as many of the groups as possible, then reports all failures.</summary>
     private async Task Delete(ClientSession session, GroupAdminQueries queries, CancellationToken cancel)
     {
         var deleted = new List<string>();
-        var failures = new List<GroupOutcome>();
-        foreach (var name in await Names(queries))
+        await ForEach(await Names(queries), async name =>
         {
-            var outcome = await session.Run(
-                cluster => new Admin(cluster).DeleteGroup(name, _timeoutMs), cancel);
-            if (outcome.Error == ErrorCode.None)
+            if (Family != GroupFamily.Consumer)
             {
-                deleted.Add(name);
+                await queries.Describe(name);    // DeleteGroups would delete a group of any kind
             }
-            else
-            {
-                failures.Add(outcome);
-            }
-        }
+
+            var outcome = await session.Run(it => new Admin(it).DeleteGroup(name, _timeoutMs), cancel);
+            deleted.Add(outcome.Error == ErrorCode.None
+                ? name
+                : throw GroupAdminQueries.Failure(name, outcome.Error, outcome.Message, Family));
+        });
         var names = string.Join(", ", deleted.Select(static name => $"'{name}'"));
         if (_json is not null)
         {
@@ -320,11 +340,9 @@ internal sealed class GroupsCommand
         }
         else if (deleted.Count > 0)
         {
-            _printer.PrintLine(failures.Count == 0
-                ? $"Deletion of requested consumer groups ({names}) was successful."
-                : $"These consumer groups were deleted successfully: {names}");
+            _printer.PrintLine(_problems.Count == 0
+                ? $"Deletion of requested {Family.Name} groups ({names}) was successful."
+                : $"These {Family.Name} groups were deleted successfully: {names}");
         }
-        _problems.AddRange(
-            failures.Select(static one => GroupAdminQueries.Failure(one.Id, one.Error, one.Message).Message));
     }
 }

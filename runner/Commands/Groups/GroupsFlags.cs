@@ -7,13 +7,8 @@ using System.Linq;
 namespace Testbed.Runner;
 
 /// <summary>Defines and validates the flags of `testbed groups`. They have Kafka's names.</summary>
-internal sealed class GroupsFlags
+internal sealed class GroupsFlags(GroupFamily family)
 {
-    private static readonly string[] States =
-    [
-        "Assigning", "CompletingRebalance", "Dead", "Empty", "PreparingRebalance", "Reconciling", "Stable",
-    ];
-
     private static readonly string[] Types = ["Classic", "Consumer"];
 
     private readonly Argument<string?> _word = new("what")
@@ -55,7 +50,7 @@ internal sealed class GroupsFlags
 
     public Option<bool> AllGroups { get; } = new("--all-groups")
     {
-        Description = "Selects all consumer groups.",
+        Description = $"Selects all {family.Name} groups.",
     };
 
     public Option<bool> Offsets { get; } = new("--offsets")
@@ -106,8 +101,8 @@ internal sealed class GroupsFlags
         Client.AddTo(command);
         Option[] options =
         [
-            .. _verbs, Groups, AllGroups, _topics, Offsets, Members, State, Type, Verbose, TimeoutMs, Json,
-            Pattern,
+            .. _verbs, Groups, AllGroups, _topics, Offsets, Members, State, Verbose, TimeoutMs, Json,
+            .. family == GroupFamily.Consumer ? new Option[] { Type, Pattern } : [],
         ];
         foreach (var option in options)
         {
@@ -126,10 +121,8 @@ internal sealed class GroupsFlags
     /// <summary>
     /// Parses a --state or --type list into Kafka's spelling. An empty result means no filter.
     /// </summary>
-    public static IReadOnlyList<string> Filter(string? words) =>
-        words is null
-            ? []
-            : [.. words.Split(',').Select(word => States.Concat(Types).First(known => IsSame(known, word)))];
+    public IReadOnlyList<string> Filter(string? words) =>
+        [.. family.States.Concat(Types).Where(known => words?.Split(',').Any(it => IsSame(known, it)) == true)];
 
     private void Validate(CommandResult result)
     {
@@ -160,6 +153,12 @@ internal sealed class GroupsFlags
         {
             result.AddError("delete-offsets needs --topic.");
         }
+        if (verb == GroupsVerb.DeleteOffsets && family == GroupFamily.Share
+            && result.GetValue(_topics)!.Any(static it => it.Contains(':')))
+        {
+            result.AddError("a share group deletes the offsets of whole topics: leave out the partitions.");
+        }
+
         Reset.Validate(result, verb == GroupsVerb.ResetOffsets, _topics);
         ValidateWords(result);
     }
@@ -191,7 +190,7 @@ internal sealed class GroupsFlags
                 result.AddError($"--topic '{text}' is invalid: write orders or orders:0,1.");
             }
         }
-        foreach (var (flag, known) in new[] { (State, States), (Type, Types) })
+        foreach (var (flag, known) in new[] { (State, family.States), (Type, Types) })
         {
             foreach (var word in result.GetValue(flag)?.Split(',') ?? [])
             {

@@ -65,7 +65,8 @@ internal sealed class GroupsJson(Output output)
         json.WriteObjects("offsets", progress, one =>
         {
             json.WritePartition(one.Partition);
-            json.WriteNumberOrNull("currentOffset", one.Committed?.Offset.Value);
+            var name = group.Type == GroupDescription.Share ? "startOffset" : "currentOffset";
+            json.WriteNumberOrNull(name, one.Committed?.Offset.Value);
             json.WriteNumberOrNull("logEndOffset", one.End?.Value);
             json.WriteNumberOrNull("lag", one.Lag);
             json.WriteString("memberId", one.Member?.Id);

@@ -7,9 +7,11 @@ using Testbed.Foundation;
 namespace Testbed.Runner;
 
 /// <summary>Prints groups in the columns of kafka-consumer-groups.sh.</summary>
-internal sealed class GroupsPrinter(Output output)
+internal sealed class GroupsPrinter(Output output) : IGroupsDialect
 {
     private const string None = "-";
+
+    public GroupFamily Family => GroupFamily.Consumer;
 
     /// <summary>Prints one group id per line, or a table if types or states are requested.</summary>
     public void PrintList(IReadOnlyList<GroupListing> groups, bool withTypes, bool withStates)
@@ -134,18 +136,18 @@ internal sealed class GroupsPrinter(Output output)
 
     public void PrintLine(string line) => output.WriteLine(line);
 
-    private static TextTable NewTable() => new() { Layout = TableLayout.KafkaSpaces };
+    public static TextTable NewTable() => new() { Layout = TableLayout.KafkaSpaces };
 
-    private void Print(TextTable table)
+    public void Print(TextTable table)
     {
         output.WriteLine("");
         table.Print(output);
     }
 
-    private static string Text(long? number) => number is { } known ? $"{known}" : None;
+    public static string Text(long? number) => number is { } known ? $"{known}" : None;
 
     /// <summary>Formats partitions grouped by topic, for example `t:0,1;u:0`.</summary>
-    private static string Text(IReadOnlyList<TopicPartition> partitions) => partitions.Count == 0
+    public static string Text(IReadOnlyList<TopicPartition> partitions) => partitions.Count == 0
         ? None
         : string.Join(';', partitions.GroupBy(static one => one.Topic).Select(static topic =>
             $"{topic.Key}:{string.Join(',', topic.Select(static one => one.Partition))}"));

@@ -12,6 +12,7 @@ namespace Testbed.Runner.Commands;
 internal sealed class ListGroupsCommand(Output output)
 {
     private readonly ClientFlags _client = new();
+    private readonly Option<bool> _json = new("--json") { Description = "Prints JSON." };
     private readonly Option<bool> _consumer = new("--consumer") { Description = "Only consumer groups." };
     private readonly Option<bool> _share = new("--share") { Description = "Only share groups." };
     private readonly Option<bool> _streams = new("--streams") { Description = "Only streams groups." };
@@ -26,7 +27,7 @@ internal sealed class ListGroupsCommand(Output output)
         var command = new Command("list-groups", "Lists groups of every kind, with type and protocol.")
         {
             new Option<bool>("--list") { Description = "The only action, which is the default." },
-            flags._consumer, flags._share, flags._streams, flags._type, flags._protocol,
+            flags._consumer, flags._share, flags._streams, flags._type, flags._protocol, flags._json,
         };
         flags._client.AddTo(command);
         command.SetAction(flags.Run);
@@ -45,12 +46,18 @@ internal sealed class ListGroupsCommand(Output output)
             && (!parsed.GetValue(_consumer) || group.ProtocolType is "consumer" or "")
             && (!parsed.GetValue(_share) || Is(group, "share"))
             && (!parsed.GetValue(_streams) || Is(group, "streams")));
+        parsed.Warn(await queries.ListWarning());
+        if (parsed.GetValue(_json))
+        {
+            new GroupsJson(output).PrintList([.. groups]);
+            return;
+        }
+
         foreach (var (id, protocol, _, kind) in groups.Prepend(new("GROUP", "PROTOCOL", "", "TYPE")))
         {
             output.WriteLine(
                 $"{id,-20} {CultureInfo.InvariantCulture.TextInfo.ToTitleCase(kind),-20} {protocol}");
         }
-        parsed.Warn(await queries.ListWarning());
     }
 
     private static bool Is(GroupListing group, string type) =>

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
@@ -13,6 +14,9 @@ namespace Testbed.Runner;
 /// </summary>
 internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, CancellationToken cancel)
 {
+    /// <summary>The kind of the groups that callers name. <see cref="List"/> returns every kind.</summary>
+    public GroupFamily Family { get; init; } = GroupFamily.Consumer;
+
     public Task<IReadOnlyList<GroupListing>> List() =>
         session.Query(admin => admin.ListGroups(timeoutMs), timeoutMs, cancel);
 
@@ -23,16 +27,66 @@ internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, C
     public async Task<GroupDescription?> Find(string id)
     {
         var found = await session.Run(
-            cluster => new Admin(cluster).DescribeGroup(id, timeoutMs), cancel);
+            it => Family == GroupFamily.Share ? new GroupDescriber(it).DescribeShare(id, timeoutMs)
+                : Family == GroupFamily.Streams ? new GroupDescriber(it).DescribeStreams(id, timeoutMs)
+                : new GroupDescriber(it).Describe(id, timeoutMs),
+            cancel);
         return found.IsOk ? found.Value
             : found.Error == ErrorCode.GroupIdNotFound ? null
-            : throw Failure(id, found.Error, found.Message);
+            : throw Failure(id, found.Error, found.Message, Family);
     }
 
-    public async Task<GroupDescription> Describe(string id) => await Find(id) ?? throw NoSuchGroup(id);
+    public async Task<GroupDescription> Describe(string id) =>
+        await Find(id) ?? throw (await Mismatch(id) ?? Family.NoSuchGroup(id));
 
+    /// <summary>Returns the error for a group of another family, or null.</summary>
+    public async Task<CommandException?> Mismatch(string id) =>
+        await FamilyOf(id) is { } other && other != Family
+            ? new($"Group '{id}' is not a {Family.Name} group. Use testbed {other.Command}")
+            : null;
+
+    /// <summary>Returns null if the brokers do not list the group.</summary>
+    public async Task<GroupFamily?> FamilyOf(string id)
+    {
+        var all = await session.Run(it => new Admin(it).ListGroups(timeoutMs), cancel);
+        return all.Value?.FirstOrDefault(it => it.Id == id) is { } group ? GroupFamily.Of(group) : null;
+    }
+
+    public async Task<IReadOnlyList<ShareStartOffset>> StartOffsets(string id)
+    {
+        var found = await session.Run(it => new Admin(it).ShareGroups.ListOffsets(id, timeoutMs), cancel);
+        return found.IsOk ? found.Value
+            : found.Error == ErrorCode.GroupIdNotFound ? []
+            : throw Failure(id, found.Error, found.Message, Family);
+    }
+
+    /// <summary>Sets the committed offsets of a group, or the start offsets of a share group.</summary>
+    public async Task Alter(string id, SortedDictionary<TopicPartition, Offset> offsets)
+    {
+        var commits = offsets.ToDictionary(static it => it.Key, static it => new OffsetAndMetadata(it.Value));
+        var result = await session.Run(
+            it => Family == GroupFamily.Share
+                ? new Admin(it).ShareGroups.AlterOffsets(id, offsets, timeoutMs)
+                : new Admin(it).AlterGroupOffsets(id, new(commits), timeoutMs),
+            cancel);
+        if (!result.IsOk)
+        {
+            throw Failure(id, result.Error, null, Family);
+        }
+    }
+
+    /// <summary>A share group has its start offsets, which are None where it has stored none.</summary>
     public async Task<SortedDictionary<TopicPartition, OffsetAndMetadata>> Committed(string id)
     {
+        if (Family == GroupFamily.Share)
+        {
+            return new((await StartOffsets(id)).ToDictionary(
+                static it => it.Partition,
+                static it => it.Error == ErrorCode.None
+                    ? new OffsetAndMetadata(it.Offset)
+                    : throw new CommandException($"{it.Partition}: {ClientErrors.Words(it.Error)}")));
+        }
+
         var committed = await session.Run(
             cluster => new Admin(cluster).ListGroupOffsets(id, timeoutMs), cancel);
         return committed.IsOk || committed.Error == ErrorCode.GroupIdNotFound
@@ -46,6 +100,11 @@ internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, C
     /// </summary>
     public async Task<IReadOnlyList<GroupProgress>> Progress(GroupDescription group)
     {
+        if (Family == GroupFamily.Share)
+        {
+            return await ShareProgress(group.Id);
+        }
+
         var committed = await Committed(group.Id);
         var readers = new SortedDictionary<TopicPartition, GroupMemberDescription>();
         foreach (var member in group.Members)
@@ -113,13 +172,34 @@ internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, C
             partition, timestampMs, IsolationLevel.ReadUncommitted, timeoutMs),
         cancel);
 
-    public static CommandException Failure(string id, ErrorCode error, string? message = null) =>
-        error == ErrorCode.GroupIdNotFound
-            ? NoSuchGroup(id)
-            : new CommandException($"group '{id}': {ClientErrors.Words(error, message)}") { Error = error };
+    public static CommandException Failure(
+        string id, ErrorCode error, string? message = null, GroupFamily? family = null)
+    {
+        family ??= GroupFamily.Consumer;
+        var words = error == ErrorCode.UnsupportedVersion && family != GroupFamily.Consumer
+            ? $"the cluster does not serve {family.Name} groups. To turn them on: "
+                + $"testbed features upgrade --feature {family.Name}.version=1"
+            : ClientErrors.Words(error, message)
+                .Replace("testbed groups ", $"testbed {family.Command} ", StringComparison.Ordinal);
+        return error == ErrorCode.GroupIdNotFound
+            ? family.NoSuchGroup(id)
+            : new CommandException($"group '{id}': {words}") { Error = error };
+    }
 
-    public static CommandException NoSuchGroup(string id) =>
-        new($"Consumer group '{id}' does not exist. To list the groups: testbed groups --list");
+    /// <summary>The broker computes the lag, because records above the start offset may be done.</summary>
+    private async Task<IReadOnlyList<GroupProgress>> ShareProgress(string id)
+    {
+        var starts = await StartOffsets(id);
+        var ends = await FindAll([.. starts.Select(static it => it.Partition)], OffsetFinder.Latest);
+        return
+        [
+            .. starts.Zip(ends, static (it, end) => new GroupProgress(
+                it.Partition,
+                it.Offset < Offset.Zero ? null : new OffsetAndMetadata(it.Offset, it.Epoch, ""),
+                it.Error == ErrorCode.None && end.Error == ErrorCode.None ? end.Offset : null,
+                null) { Lag = it.Lag }),
+        ];
+    }
 }
 
 /// <summary>A group's committed offset and lag in one partition.</summary>
@@ -130,5 +210,6 @@ internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, C
 internal sealed record GroupProgress(
     TopicPartition Partition, OffsetAndMetadata? Committed, Offset? End, GroupMemberDescription? Member)
 {
-    public long? Lag => End is { } end && Committed is { } committed ? end - committed.Offset : null;
+    public long? Lag { get; init; } =
+        End is { } end && Committed is { } committed ? end - committed.Offset : null;
 }

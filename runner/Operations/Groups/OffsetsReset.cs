@@ -33,7 +33,9 @@ internal sealed class OffsetsReset(
         var plan = new SortedDictionary<TopicPartition, Offset>();
         foreach (var partition in partitions)
         {
-            var current = committed.TryGetValue(partition, out var known) ? known.Offset : (Offset?)null;
+            var current = committed.TryGetValue(partition, out var known) && known.Offset >= Offset.Zero
+                ? known.Offset
+                : (Offset?)null;
             plan.Add(partition, wanted is null
                 ? await Aim(partition, current)
                 : await Clamp(partition, wanted[partition].Value));

@@ -32,6 +32,7 @@ public sealed class JsonRecordFormat(string topic) : IRecordFormat
     private static readonly string[] KnownNames =
     [
         .. ReadNames, "topic", "offset", "timestampType", "tstype", "broker", "keySchemaId", "valueSchemaId",
+        "deliveryCount",
     ];
 
     private bool _hasWarned;

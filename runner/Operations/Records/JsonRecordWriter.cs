@@ -23,6 +23,11 @@ internal static class JsonRecordWriter
         json.WriteNumber("offset", record.Offset.Value);
         json.WriteNumber("timestamp", record.TimestampMs);
         json.WriteString("timestampType", record.TimestampType.ToString());
+        if (record.DeliveryCount > 0)
+        {
+            json.WriteNumber("deliveryCount", record.DeliveryCount);
+        }
+
         WritePart(json, "key", record.Key, decoded.Key);
         WritePart(json, "value", record.Value, decoded.Value);
         if (record.Headers.Count > 0)

@@ -29,6 +29,9 @@ internal static class ErrorAdvice
         ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator
             or ErrorCode.CoordinatorLoadInProgress =>
             "the group's partition of __consumer_offsets has no leader, or its leader is not ready; retry",
+        ErrorCode.InvalidRecordState =>
+            "the lock of a record has expired; lower max.poll.records, or raise the group's "
+            + "share.record.lock.duration.ms",
         ErrorCode.BrokerNotAvailable =>
             "testbed brokers lists the available brokers",
         ErrorCode.RequestTimedOut or ErrorCode.NetworkException =>

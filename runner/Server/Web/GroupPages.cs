@@ -7,10 +7,11 @@ using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Runner.Web;
 
-/// <summary>The console's data about consumer groups, their deletion, and the reset of offsets.</summary>
+/// <summary>The console's data about groups of every kind, their deletion, and the reset of offsets.</summary>
 internal sealed class GroupPages(WebCall call, ClientSession session)
 {
     private const int ConcurrentMax = 256;
@@ -44,7 +45,7 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
                 it.Listing.State,
                 it.Members,
                 it.Topics,
-                lag = it.Committed is [] ? null : BrokerOffsets.Total(it.Committed.Select(LagOf)),
+                lag = it.Committed is [] ? it.ShareLag : BrokerOffsets.Total(it.Committed.Select(LagOf)),
             }),
         });
 
@@ -68,10 +69,13 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
         // In a cluster without groups, asking for a coordinator would create __consumer_offsets.
         if (isReadOnly && await _queries.List() is [] && await _queries.ListWarning() is null)
         {
-            throw GroupAdminQueries.NoSuchGroup(id);
+            throw GroupFamily.Consumer.NoSuchGroup(id);
         }
-        var group = await _queries.Describe(id);
-        var progress = await _queries.Progress(group);
+        var (queries, found) = await Find(id);
+        var group = found ?? throw queries.Family.NoSuchGroup(id);
+        var progress = await queries.Progress(group);
+        var readers = group.Members.SelectMany(static it => it.Assignment.Select(one => (one, it.ClientId)))
+            .ToLookup(static it => it.one, static it => it.ClientId);
         await call.Respond(new
         {
             group.State,
@@ -79,7 +83,21 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
             coordinator = group.Coordinator.Value,
             members = group.Members.Select(
                 static it => new { it.Id, it.ClientId, it.Host, partitions = it.Assignment.Count }),
-            partitions = progress.Select(static it => new
+            subtopologies = group.Streams?.Topology?.Subtopologies?.Select(static it => new
+            {
+                id = it.SubtopologyId,
+                sources = it.SourceTopics.Concat(it.RepartitionSourceTopics.Select(static one => one.Name)),
+                sinks = it.RepartitionSinkTopics,
+                changelogs = it.StateChangelogTopics.Select(static one => one.Name),
+            }),
+            tasks = group.Streams?.Members.Select(static it => new
+            {
+                it.ClientId,
+                it.ProcessId,
+                active = Names(it.Assignment.ActiveTasks),
+                standby = Names(it.Assignment.StandbyTasks),
+            }),
+            partitions = progress.Select(it => new
             {
                 it.Partition.Topic,
                 it.Partition.Partition,
@@ -87,6 +105,7 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
                 end = it.End?.Value,
                 it.Lag,
                 member = it.Member?.ClientId,
+                clients = readers[it.Partition],
             }),
         });
     }
@@ -102,12 +121,15 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
         var value = kind is ResetKind.Offset or ResetKind.Shift or ResetKind.Time
             ? call.Number("value", min: -long.MaxValue) ?? throw WebCall.Refusal(400, "give a value")
             : 0;
-        var plan = await new OffsetsReset(_queries, new ResetTarget(kind, value), null, TextWriter.Null)
+        var (queries, _) = await Find(group);
+        var plan = await new OffsetsReset(queries, new ResetTarget(kind, value), null, TextWriter.Null)
             .Plan(group, call["topic"] is { } topic ? [new TopicScope(topic, null)] : []);
-        var committed = await _queries.Committed(group);
+        var committed = await queries.Committed(group);
         await call.Respond(plan.Select(it => new PlannedOffset(it.Key.Topic, it.Key.Partition, it.Value.Value)
         {
-            Committed = committed.TryGetValue(it.Key, out var now) ? now.Offset.Value : null,
+            Committed = committed.TryGetValue(it.Key, out var now) && now.Offset >= Offset.Zero
+                ? now.Offset.Value
+                : null,
         }));
     }
 
@@ -115,31 +137,66 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
     public async Task Reset()
     {
         var group = call.Required("group");
-        var offsets = new SortedDictionary<TopicPartition, OffsetAndMetadata>();
+        var offsets = new SortedDictionary<TopicPartition, Offset>();
         foreach (var it in await ReadPlan())
         {
-            offsets[new TopicPartition(it.Topic, it.Partition)] = new(new Offset(it.Offset));
+            offsets[new TopicPartition(it.Topic, it.Partition)] = new Offset(it.Offset);
         }
-        if (await _queries.Find(group) is { Members.Count: > 0 })
+        var (queries, found) = await Find(group);
+        if (found is { Members.Count: > 0 })
         {
             throw new CommandException($"group '{group}' has active members; stop its consumers first");
         }
-        var result = await session.Run(
-            it => new Admin(it).AlterGroupOffsets(group, offsets, WebCall.TimeoutMs), call.Cancel);
-        await call.Respond(result.IsOk
-            ? new { changed = offsets.Count }
-            : throw GroupAdminQueries.Failure(group, result.Error));
+        await queries.Alter(group, offsets);
+        await call.Respond(new { changed = offsets.Count });
+    }
+
+    private static IEnumerable<string> Names(List<StreamsGroupDescribeResponseTaskIds> tasks) =>
+        tasks.SelectMany(static it => it.Partitions.Order(), static (it, at) => $"{it.SubtopologyId}_{at}");
+
+    private GroupAdminQueries QueriesOf(GroupFamily family) =>
+        new(session, WebCall.TimeoutMs, call.Cancel) { Family = family };
+
+    /// <summary>Describes a group of any family. A missing group counts as a consumer group.</summary>
+    private async Task<(GroupAdminQueries, GroupDescription?)> Find(string id)
+    {
+        foreach (var family in new[] { GroupFamily.Consumer, GroupFamily.Share, GroupFamily.Streams })
+        {
+            try
+            {
+                if (await QueriesOf(family).Find(id) is { } group)
+                {
+                    return (QueriesOf(family), group);
+                }
+            }
+            catch (CommandException error) when (error.Error == ErrorCode.UnsupportedVersion)
+            {
+                // The cluster has this family's feature turned off.
+            }
+        }
+
+        return (_queries, null);
     }
 
     private async Task<GroupReading> Read(GroupListing group, string? topic)
     {
         try
         {
-            var members = group.State == "Empty" ? [] : (await _queries.Find(group.Id))?.Members ?? [];
-            var committed = (await _queries.Committed(group.Id)).Where(it => IsWanted(it.Key)).ToList();
+            var queries = QueriesOf(GroupFamily.Of(group));
+            var members = group.State == "Empty" ? [] : (await queries.Find(group.Id))?.Members ?? [];
+            var isShare = queries.Family == GroupFamily.Share;
+            var starts = (isShare ? await queries.StartOffsets(group.Id) : [])
+                .Where(it => IsWanted(it.Partition)).ToList();
+            var committed = (isShare ? [] : await queries.Committed(group.Id))
+                .Where(it => IsWanted(it.Key)).ToList();
             var topics = members.SelectMany(static it => it.Assignment).Where(IsWanted)
-                .Concat(committed.Select(static it => it.Key)).Select(static it => it.Topic);
-            return new(group, members.Count, [.. topics.Distinct().Order(StringComparer.Ordinal)], committed);
+                .Concat(committed.Select(static it => it.Key)).Concat(starts.Select(static it => it.Partition))
+                .Select(static it => it.Topic);
+            var lags = starts.Where(static it => it.Error != ErrorCode.None || it.Offset >= Offset.Zero);
+            return new(group, members.Count, [.. topics.Distinct().Order(StringComparer.Ordinal)], committed)
+            {
+                ShareLag = lags.Any() ? BrokerOffsets.Total(lags.Select(static it => it.Lag)) : null,
+            };
         }
         catch (CommandException error)
         {
@@ -170,7 +227,8 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
         int? Members,
         List<string> Topics,
         List<KeyValuePair<TopicPartition, OffsetAndMetadata>> Committed,
-        string? Problem = null);
+        string? Problem = null,
+        long? ShareLag = null);
 
     private sealed record PlannedOffset(string Topic, int Partition, long Offset = -1)
     {

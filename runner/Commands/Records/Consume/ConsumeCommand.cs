@@ -13,7 +13,7 @@ namespace Testbed.Runner.Commands;
 
 /// <summary>
 /// `testbed consume`: prints the records of a topic, with or without a consumer group, as
-/// kafka-console-consumer.sh does.
+/// kafka-console-consumer.sh does. `testbed share-consume` prints them as a member of a share group.
 /// </summary>
 internal sealed class ConsumeCommand
 {
@@ -23,6 +23,8 @@ internal sealed class ConsumeCommand
     private readonly ClusterTarget _target;
     private readonly ConsumerOptions _options;
     private readonly GroupOptions? _group;    // null without --group; no offsets are committed then
+    private readonly (ShareOptions Options, AcknowledgeType Verdict)? _share;
+    private readonly string _skipFlag;
     private readonly IRecordPrinter _printer;
     private readonly string _topic;
     private readonly int? _partition;
@@ -41,7 +43,12 @@ internal sealed class ConsumeCommand
         _decodes = flags.Formatter.Decodes(parsed);
         _target = flags.Settings.Target(flags.Client, parsed, usesRegistry: _decodes is not (false, false));
         _options = ConsumeSettings.OfFetches.Apply(new ConsumerOptions(), _target.Settings);
-        var group = flags.Group(parsed, _target, output.IsKafkaScript);
+        _share = flags.Share is { } share
+            ? (ShareConsumeFlags.Options(flags, parsed, _target, output.IsKafkaScript), share.Verdict(parsed))
+            : null;
+        _skipFlag = flags.Formatter.SkipErrors.Name;
+        var group =
+            _share is null ? flags.Group(parsed, _target, output.IsKafkaScript) : ConsumeSettings.NoGroup;
         _group = group.GroupId is "" ? null : group;
         _printer = flags.Formatter.Printer(parsed, output);
         _skipsErrors = parsed.GetValue(flags.Formatter.SkipErrors);
@@ -59,12 +66,15 @@ internal sealed class ConsumeCommand
     /// </summary>
     private bool HasEnd => _exitsAtEnd || _countMax < long.MaxValue;
 
-    public static Command Build(Output output)
+    private bool IsMember => _group is not null || _share is not null;
+
+    public static Command Build(Output output, ShareConsumeFlags? share = null)
     {
-        var flags = new ConsumeFlags();
-        var command = new Command(
-            "consume",
-            "Prints the records of a topic. Runs until Ctrl-C unless a flag sets a limit.");
+        var flags = new ConsumeFlags(share);
+        var (name, work) = share is null
+            ? ("consume", "Prints the records of a topic.")
+            : ("share-consume", "Prints and accepts records as a member of a share group.");
+        var command = new Command(name, $"{work} Runs until Ctrl-C unless a flag sets a limit.");
         flags.AddTo(command);
         command.SetAction((parsed, cancel) => new ConsumeCommand(flags, output, parsed).Run(cancel));
         return command;
@@ -77,14 +87,15 @@ internal sealed class ConsumeCommand
         await using var session = new ClientSession(_target);
         var topics = await new TopicAdminQueries(session, cancel).Matching(_topic);
         var plans = new List<ReadingPlan>();
-        foreach (var topic in _group is null ? topics : [])
+        foreach (var topic in IsMember ? [] : topics)
         {
             plans.AddRange(await session.Run(
                 cluster => new ReadingPlanner(cluster, topic, _options.Isolation)
                     .Plan(_partition, _begin, _exitsAtEnd), cancel));
         }
-        IConsumeSource source = _group is null
-            ? await PlannedSource.Begin(session, _options, plans, cancel)
+        IConsumeSource source =
+            _share is var (share, verdict) ? await ShareSource.Begin(session, share, verdict, topics, cancel)
+            : _group is null ? await PlannedSource.Begin(session, _options, plans, cancel)
             : await GroupSource.Begin(session, _group, _options, topics, cancel);
         var isInterrupted = false;
         try
@@ -98,6 +109,10 @@ internal sealed class ConsumeCommand
         finally
         {
             await source.End();
+            if (source.Warning is { } warning)
+            {
+                _output.Error.WriteLine($"warning: {warning}");
+            }
         }
         _output.Flush();
         _output.Error.WriteLine(
@@ -157,11 +172,11 @@ internal sealed class ConsumeCommand
                 next = record.Offset;
                 break;
             }
-            await Print(partition, record);
+            await Print(partition, record, source);
             _count++;
         }
         progress.OnRead(partition, poll.Next);
-        if (_group is not null || poll.Records.Count < _options.PollRecordsMax)
+        if (IsMember || poll.Records.Count < _options.PollRecordsMax)
         {
             // Flush so that records appear promptly, and before their offsets are committed.
             _output.Flush();
@@ -169,7 +184,7 @@ internal sealed class ConsumeCommand
         source.OnPrinted(partition, next);
     }
 
-    private async ValueTask Print(TopicPartition partition, ConsumedRecord record)
+    private async ValueTask Print(TopicPartition partition, ConsumedRecord record, IConsumeSource source)
     {
         try
         {
@@ -182,10 +197,13 @@ internal sealed class ConsumeCommand
         }
         catch (FormatException error)
         {
+            _output.Flush();
+            source.OnPrinted(partition, record.Offset);
             var problem = $"{error.Message}, at offset {record.Offset} of {partition}";
             _output.Error.WriteLine(_skipsErrors
                 ? $"warning: {problem}"
-                : throw new CommandException($"{problem}. To go on, add --skip-message-on-error"));
+                : throw new CommandException($"{problem}. To go on, add {_skipFlag}"));
+            source.OnSkipped(record.Offset);
         }
     }
 

@@ -7,21 +7,25 @@ using Testbed.Client;
 
 namespace Testbed.Runner;
 
-/// <summary>The flags of `testbed consume`.</summary>
-internal sealed class ConsumeFlags
+/// <summary>The flags of `testbed consume`, and of `testbed share-consume` if its flags are given.</summary>
+internal sealed class ConsumeFlags(ShareConsumeFlags? share)
 {
     private readonly Option<string?> _group = new("--group")
     {
-        Description = "Joins this consumer group, resumes at its offsets, and commits the offsets of printed "
-            + "records.",
+        Description = share is null
+            ? "Joins this consumer group, resumes at its offsets, and commits the offsets of printed records."
+            : $"The share group to join; by default {ShareConsumeFlags.DefaultGroup}.",
         HelpName = "id",
     };
 
-    public SettingFlags Settings { get; } = new(ConsumeSettings.Has, "--consumer-property");
+    public ShareConsumeFlags? Share => share;
 
-    public ClientFlags Client { get; } = new("--consumer.config");
+    public SettingFlags Settings { get; } =
+        new(share is null ? ConsumeSettings.Has : ShareConsumeSettings.Has, "--consumer-property");
 
-    public FormatterFlags Formatter { get; } = new();
+    public ClientFlags Client { get; } = new(share is null ? "--consumer.config" : "--consumer-config");
+
+    public FormatterFlags Formatter { get; } = new(rejectsErrors: share is not null);
 
     public Option<string> Topic { get; } = new("--topic", "--include")
     {
@@ -79,12 +83,16 @@ internal sealed class ConsumeFlags
     public void AddTo(Command command)
     {
         Client.AddTo(command);
-        Option[] options = [Topic, Partition, Offset, FromBeginning, MaxMessages, TimeoutMs, ExitAtEnd];
+        Option[] options = share is null
+            ? [Topic, Partition, Offset, FromBeginning, MaxMessages, TimeoutMs, ExitAtEnd]
+            : [Topic, MaxMessages, TimeoutMs];
         foreach (var option in options)
         {
             command.Add(option);
         }
-        Settings.With(_group, ConsumeSettings.GroupId).With(Isolation, "isolation.level")
+        share?.AddTo(command);
+        Settings.With(_group, ConsumeSettings.GroupId);
+        (share is null ? Settings.With(Isolation, "isolation.level") : Settings)
             .With(Formatter.Registry, RegistryTarget.UrlSetting).AddTo(command);
         Formatter.AddTo(command);
         Isolation.AcceptOnlyFromAmong("read_uncommitted", "read_committed");

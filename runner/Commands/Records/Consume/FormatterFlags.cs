@@ -5,7 +5,7 @@ using System.IO;
 namespace Testbed.Runner;
 
 /// <summary>The flags of `testbed consume` that say how records are printed.</summary>
-internal sealed class FormatterFlags
+internal sealed class FormatterFlags(bool rejectsErrors)
 {
     private readonly PropertyFlag _properties = new(RecordStyle.Properties);
     private readonly Option<string?> _key = Deserializer("key");
@@ -34,9 +34,10 @@ internal sealed class FormatterFlags
 
     public Option<string?> Registry { get; } = RegistryFlags.Url();
 
-    public Option<bool> SkipErrors { get; } = new("--skip-message-on-error")
+    public Option<bool> SkipErrors { get; } = new($"--{(rejectsErrors ? "reject" : "skip")}-message-on-error")
     {
-        Description = "Warns about a record that a deserializer or --decode cannot read, instead of failing.",
+        Description = (rejectsErrors ? "Rejects" : "Warns about")
+            + " a record that a deserializer or --decode cannot read, instead of failing.",
     };
 
     public void AddTo(Command command)

@@ -38,12 +38,7 @@ internal sealed class GroupSource : IConsumeSource
         ClientSession session, GroupOptions group, ConsumerOptions options, string[] topics,
         CancellationToken cancel)
     {
-        var described = await session.Query(
-            admin => admin.DescribeTopics(topics, ClientSession.QueryTimeoutMs), cancel);
-        if (described.FirstOrDefault(static one => one.Error != ErrorCode.None) is { } failed)
-        {
-            throw ClientErrors.OfTopic(failed.Name, failed.Error);
-        }
+        await RequireTopics(session, topics, cancel);
         return await session.Run(Subscribe, cancel);
 
         async EngineTask<GroupSource> Subscribe(ClusterClient cluster)
@@ -51,6 +46,16 @@ internal sealed class GroupSource : IConsumeSource
             var source = new GroupSource(session, cluster, group, options);
             source._consumer.Subscribe(topics);
             return source;
+        }
+    }
+
+    public static async Task RequireTopics(ClientSession session, string[] topics, CancellationToken cancel)
+    {
+        var described = await session.Query(
+            admin => admin.DescribeTopics(topics, ClientSession.QueryTimeoutMs), cancel);
+        if (described.FirstOrDefault(static one => one.Error != ErrorCode.None) is { } failed)
+        {
+            throw ClientErrors.OfTopic(failed.Name, failed.Error);
         }
     }
 

@@ -38,7 +38,8 @@ public sealed class PlainRecordPrinter(Stream output, RecordStyle style) : IReco
         }
         foreach (var name in style.AbsentParts)
         {
-            Part($"{name}:NOT_PRESENT");
+            var isPresent = name == "Delivery" && record.DeliveryCount > 0;
+            Part(isPresent ? $"{name}:{record.DeliveryCount}" : $"{name}:NOT_PRESENT");
         }
         if (style.HasHeaders)
         {

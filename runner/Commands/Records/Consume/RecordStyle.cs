@@ -39,7 +39,7 @@ public sealed record RecordStyle
     /// <summary>The bytes printed for a null key or value.</summary>
     public byte[] Null { get; private init; } = [];
 
-    /// <summary>Parts that Kafka's consumer prints only as NOT_PRESENT. Scripts count the columns.</summary>
+    /// <summary>Parts that are printed as NOT_PRESENT, except for a share group's delivery count.</summary>
     internal string[] AbsentParts { get; private init; } = [];
 
     internal Func<ReadOnlySpan<byte>, string>? KeyText { get; init; }

@@ -1,4 +1,4 @@
-// The list of consumer groups, and the page of one group with its lag and the reset of its offsets.
+// The list of groups, and the page of one group with its lag and the reset of its offsets.
 import { uPlot, useEffect, useRef, useState } from './vendor.js';
 import { get, post, useData, useWork } from './api.js';
 import { Confirm } from './confirm.js';
@@ -28,7 +28,7 @@ export function Groups() {
   const [names, lags] = [useData('groups'), useData('lags', {}, lagsRefreshMs)];
   const byId = new Map(lags.data?.groups.map(it => [it.id, it]));
   return html`
-    <${Title}>Consumer groups<//>
+    <${Title}>Groups<//>
     <${Loaded} from=${names}>${({ groups, warning }) => html`
       ${warning && html`<${Problem} words=${warning} />`}
       ${!names.error && lags.error && html`<${Problem} words=${`the lags are not current: ${lags.error.message}`} />`}
@@ -131,16 +131,39 @@ function Reset({ id, isActive, reload }) {
       ${plan.length > 0 && html`<div class="row"><button class="main" onClick=${apply}>Apply these offsets</button></div>`}`}`;
 }
 
+const kinds = { share: 'Share group', streams: 'Streams group' };
+
+const topicsColumn = (name, of) => [name, it => listed(of(it).map(topicLink), 5), 'long'];
+
+const Topology = ({ subtopologies, tasks }) => html`
+  <h2>Topology</h2>
+  <${Table} label="Topology" rows=${subtopologies ?? []} empty="The topology is not ready. Check that its source topics exist." columns=${[
+    ['Subtopology', it => it.id],
+    topicsColumn('Reads', it => it.sources),
+    topicsColumn('Repartitions to', it => it.sinks),
+    topicsColumn('Changelogs', it => it.changelogs),
+  ]} />
+  <h2>Tasks</h2>
+  <${Table} label="Tasks" rows=${tasks} empty="No member runs tasks." columns=${[
+    ['Client', it => it.clientId, 'long'],
+    ['Active', it => it.active.join(', '), 'long'],
+    ['Standby', it => it.standby.join(', '), 'long'],
+    ['Process', it => it.processId, 'long'],
+  ]} />`;
+
 export function Group({ parameters: { id }, readOnly }) {
   const described = useData('group', { group: id });
+  const isShare = described.data?.type === 'share';
   return html`
     <${Title}>Group ${id}<//>
     <${Loaded} from=${described}>${group => html`
-      <p>${group.state}, with ${plural(group.members.length, 'member')}. Broker ${group.coordinator} coordinates it.</p>
+      <p>${kinds[group.type] && `${kinds[group.type]}. `}${group.state}, with ${plural(group.members.length, 'member')}. Broker ${group.coordinator} coordinates it.</p>
       ${!readOnly && html`
         <${Confirm} action="Delete group" question=${`Delete group ${id}?`}
           onConfirm=${() => post('delete-group', { group: id }).then(() => leave(href('groups'), `Deleted group ${id}.`))}>
-          <p>Its committed offsets are deleted. A consumer that joins later starts where its auto.offset.reset says.</p>
+          <p>${isShare
+            ? "Its start offsets and acknowledgements are deleted. A later member starts where the group's share.auto.offset.reset says."
+            : 'Its committed offsets are deleted. A consumer that joins later starts where its auto.offset.reset says.'}</p>
         <//>`}
       <h2>Lag: ${lagOf(group) == null ? 'unknown' : plural(lagOf(group), 'record')}</h2>
       <${LagChart} id=${id} group=${group} />
@@ -150,10 +173,11 @@ export function Group({ parameters: { id }, readOnly }) {
         named('Topic', it => it.topic, 'long', it => topicLink(it.topic)),
         ['Partition', it => it.partition, 'number'],
         measure('Lag', it => it.lag),
-        ['Committed', it => offsetLink(it.topic, it.partition, it.committed), 'number'],
+        [isShare ? 'Start' : 'Committed', it => offsetLink(it.topic, it.partition, it.committed), 'number'],
         ['End', it => count(it.end), 'number'],
-        named('Client', it => it.member),
+        isShare ? ['Clients', it => listed(it.clients, 3), 'long'] : named('Client', it => it.member),
       ]} />
+      ${group.tasks && html`<${Topology} ...${group} />`}
       <h2>Members</h2>
       <${Table} label="Members" rows=${group.members} empty="The group has no members." columns=${[
         ['Client', it => it.clientId],

@@ -12,7 +12,7 @@ import { Settings } from './settings.js';
 import { measure, named, Table } from './table.js';
 
 const sizesRefreshMs = 5000;
-const internalTopics = ['__consumer_offsets', '__transaction_state', '_schemas'];
+const internalTopics = ['__consumer_offsets', '__transaction_state', '__share_group_state', '_schemas'];
 
 const trouble = topic => topic.leaderless > 0 ? `${plural(topic.leaderless, 'partition')} without leader`
   : topic.underReplicated > 0 && `${count(topic.underReplicated)} under-replicated`;

@@ -1,0 +1,90 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Wire;
+
+namespace Testbed.Runner;
+
+/// <summary>
+/// Reads topics as a member of a share group. Acknowledges records only after they are printed, and releases
+/// the others on exit.
+/// </summary>
+internal sealed class ShareSource(
+    ClientSession session, ShareConsumer consumer, string group, AcknowledgeType verdict) : IConsumeSource
+{
+    private const int EndMs = 10_000;
+
+    private IReadOnlyList<ShareRecord> _polled = [];
+    private List<(ShareRecord Record, AcknowledgeType Type)> _verdicts = [];    // for a prefix of _polled
+
+    public string? Warning { get; private set; }
+
+    /// <summary>Throws a <see cref="CommandException"/> when a topic does not exist.</summary>
+    public static async Task<ShareSource> Begin(
+        ClientSession session, ShareOptions options, AcknowledgeType verdict, string[] topics,
+        CancellationToken cancel)
+    {
+        await GroupSource.RequireTopics(session, topics, cancel);
+        return await session.Run(Subscribe, cancel);
+
+        async EngineTask<ShareSource> Subscribe(ClusterClient cluster)
+        {
+            var member = new ShareConsumer(cluster, options);
+            member.Subscribe(topics);
+            return new ShareSource(session, member, options.GroupId, verdict);
+        }
+    }
+
+    public async Task<ConsumerPoll> Poll(long waitMs, CancellationToken cancel)
+    {
+        PostVerdicts();
+        var poll = await session.Run(_ => consumer.Poll(waitMs), cancel);
+        _polled = poll.Records;
+        return poll switch
+        {
+            { Records: [.., var last] } => new ConsumerPoll(
+                poll.Partition,
+                ErrorCode.None,
+                [.. poll.Records.Select(static it => it.Record)],
+                last.Record.Offset + 1,
+                Offset.None),
+            { IsNothing: true } => ConsumerPoll.Nothing,
+            { Error: ErrorCode.GroupIdNotFound } => throw new CommandException(
+                $"Group '{group}' is not a share group. Give another --group"),
+            { Partition: { } partition } => throw new CommandException(
+                $"{partition} cannot be read: {ClientErrors.Words(poll.Error, poll.Message)}"),
+            _ => throw GroupAdminQueries.Failure(group, poll.Error, poll.Message, GroupFamily.Share),
+        };
+    }
+
+    public void OnPrinted(TopicPartition partition, Offset next) => Decide(next, verdict);
+
+    public void OnSkipped(Offset offset) => Decide(offset + 1, AcknowledgeType.Reject);
+
+    public async Task End()
+    {
+        PostVerdicts();
+        var result = await session.Run(_ => consumer.Close(EndMs), CancellationToken.None);
+        Warning = result.IsOk
+            ? null
+            : "some records may be delivered again, because their acknowledgement has failed: "
+                + ClientErrors.Words(result.Error);
+    }
+
+    private void Decide(Offset end, AcknowledgeType type)
+    {
+        while (_verdicts.Count < _polled.Count && _polled[_verdicts.Count].Record.Offset < end)
+        {
+            _verdicts.Add((_polled[_verdicts.Count], type));
+        }
+    }
+
+    private void PostVerdicts()
+    {
+        (var verdicts, _verdicts) = (_verdicts, []);
+        session.Post(_ => verdicts.ForEach(it => consumer.Acknowledge(it.Record, it.Type)));
+    }
+}
