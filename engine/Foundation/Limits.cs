@@ -177,6 +177,15 @@ public static class Limits
     /// <summary>The maximum number of tagged fields of one struct. No schema has more than a few.</summary>
     internal const int TagsPerStruct = 10_000;
 
+    /// <summary>The subtopologies of one streams group. Deriving counts takes quadratic time.</summary>
+    internal const int Subtopologies = 1_000;
+
+    /// <summary>How often the topology of a streams group may name a topic.</summary>
+    internal const int TopologyTopics = 10_000;
+
+    /// <summary>The active tasks of one streams group, which are assigned without a pause.</summary>
+    internal const int StreamsTasks = 50_000;
+
     /// <summary>The maximum number of record errors in one Produce response.</summary>
     internal const int RecordErrorsPerResponse = 10 * RecordErrorsMax;
 

@@ -22,6 +22,8 @@ internal sealed class ApiRow<TRequest> : IApiRow
 
     public ApiKey Api => TRequest.Api;
 
+    public ApiEntry Entry { get; private set; } = ApiCatalogue.Of(TRequest.Api);
+
     public ApiListeners Listeners => (_onBroker is null ? ApiListeners.None : ApiListeners.Broker)
         | (_onController is null ? ApiListeners.None : ApiListeners.Controller);
 
@@ -123,6 +125,13 @@ internal sealed class ApiRow<TRequest> : IApiRow
         return this;
     }
 
+    /// <summary>Nodes neither advertise nor accept the newest version of the schema.</summary>
+    public ApiRow<TRequest> WithoutNewestVersion()
+    {
+        Entry = Entry with { IsNewestUnstable = true };
+        return this;
+    }
+
     public void AddTo(BrokerParts broker) => Serve(broker.Node, broker.Served, _onBroker?.Invoke(broker));
 
     public void AddTo(ControllerParts controller)
@@ -138,7 +147,7 @@ internal sealed class ApiRow<TRequest> : IApiRow
             return;
         }
         Invariant.Assert(handler.Api == Api);
-        served.Add(IsDisabled(node) ? new ImmediateHandler<TRequest>(Disabled) : handler);
+        served.Add(IsDisabled(node) ? new ImmediateHandler<TRequest>(Disabled) : handler, Entry);
         if (_isAdvertised?.Invoke(node) == false)
         {
             served.Hide(Api);
@@ -170,6 +179,9 @@ internal interface IApiRow
     const int DefaultTimeoutMs = 9_000;
 
     ApiKey Api { get; }
+
+    /// <summary>The versions that nodes serve.</summary>
+    ApiEntry Entry { get; }
 
     ApiListeners Listeners { get; }
 

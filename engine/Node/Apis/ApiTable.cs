@@ -27,7 +27,7 @@ internal static class ApiTable
     public static IApiRow[] Rows =>
     [
         .. OfRecords, .. OfLookups, .. OfGroups, .. OfTransactions, .. OfTopics, .. OfReplicas,
-        .. OfSettings, .. OfTelemetry, .. OfSecurity, .. OfNodes, .. OfQuorum,
+        .. OfSettings, .. OfTelemetry, .. OfSecurity, .. OfNodes, .. OfQuorum, .. OfStreamsGroups,
     ];
 
     private static IApiRow[] OfRecords =>
@@ -93,6 +93,17 @@ internal static class ApiTable
             .OnBroker(it => new ListTransactionsHandler(it.Node, it.Transactions.Coordinator)),
         Row<DescribeProducersRequest>().OnBroker(it => new DescribeProducersHandler(it.Node)),
         Row<AllocateProducerIdsRequest>().Decided(ProducerIdBlocks.Respond),
+    ];
+
+    // Version 1 of these APIs is for parts of KIP-1071 that Kafka 4.3 and Testbed lack.
+    private static IApiRow[] OfStreamsGroups =>
+    [
+        NewerRow<StreamsGroupHeartbeatRequest>()
+            .OnBroker(it => new StreamsGroupHeartbeatHandler(it.Admin, it.Groups))
+            .WithoutNewestVersion(),
+        NewerRow<StreamsGroupDescribeRequest>()
+            .OnBroker(it => new StreamsGroupDescribeHandler(it.Node, it.Groups))
+            .WithoutNewestVersion(),
     ];
 
     private static IApiRow[] OfTopics =>

@@ -22,6 +22,9 @@ public sealed class GroupReplay(GroupTable table, GroupCoordinatorConfig terms, 
             case GroupMetadataKey classic:
                 Add(classic.Group, (GroupMetadataValue?)value);
                 break;
+            case var _ when StreamsRecords.GroupOf(key) is { } streams:
+                Add(streams, key, value, () => new StreamsMembers(streams, host));
+                break;
             default:
                 if (ConsumerRecords.GroupOf(key) is { } consumer)
                 {

@@ -39,6 +39,8 @@ public sealed class GroupTable
 
     public PendingOffsets Pending { get; } = new();
 
+    internal StreamsRequests Streams => field ??= new StreamsRequests(this, _host);
+
     internal int OffsetsPerWrite => _terms.OffsetsPerWrite;
 
     public Group? Find(string id) => _groups.GetValueOrDefault(id);

@@ -13,18 +13,21 @@ public sealed class ServedApis
     private const int FixedBytes = 8;
 
     private readonly IRequestHandler?[] _handlers = new IRequestHandler?[128];
+    private readonly ApiEntry[] _versions = new ApiEntry[128];
     private readonly List<ApiEntry> _entries = [];
 
     /// <summary>The served APIs, in ascending key order.</summary>
     public IReadOnlyList<ApiEntry> Entries => _entries;
 
     /// <summary>Registers a handler, or replaces the API's handler.</summary>
-    public void Add(IRequestHandler handler)
+    public void Add(IRequestHandler handler) => Add(handler, ApiCatalogue.Of(handler.Api));
+
+    internal void Add(IRequestHandler handler, ApiEntry versions)
     {
         var key = handler.Api;
         Hide(key);
-        _handlers[(int)key] = handler;
-        _entries.Insert(_entries.FindLastIndex(entry => entry.Key < key) + 1, ApiCatalogue.Of(key));
+        (_handlers[(int)key], _versions[(int)key]) = (handler, versions);
+        _entries.Insert(_entries.FindLastIndex(entry => entry.Key < key) + 1, versions);
     }
 
     /// <summary>Keeps serving an API, but leaves it out of <see cref="Entries"/>.</summary>
@@ -95,11 +98,9 @@ public sealed class ServedApis
 
     private bool TryFind(short key, out ApiEntry api)
     {
-        api = default;
-        return key >= 0
-            && key < _handlers.Length
-            && _handlers[key] is not null
-            && ApiCatalogue.TryFind(key, out api);
+        var isServed = key >= 0 && key < _handlers.Length && _handlers[key] is not null;
+        api = isServed ? _versions[key] : default;
+        return isServed;
     }
 }
 

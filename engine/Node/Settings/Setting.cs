@@ -16,6 +16,7 @@ internal static class Setting
         Controller = new(list);
         Group = new(list);
         Transaction = new(list);
+        Streams = new(list);
         Ssl = new(list);
         Sasl = new(list);
         Network = new(list);
@@ -30,6 +31,7 @@ internal static class Setting
         TopicTable = list.ToTable(IgnoredStorageSettings.OfTopics);
 
         list = new SettingList(areAllDynamic: true);
+        StreamsOverride = new(list);
         GroupOverride = new(list);
         GroupTable = list.ToTable(IgnoredCoordinatorSettings.OfGroups);
 
@@ -47,6 +49,10 @@ internal static class Setting
     public static GroupDeclarations Group { get; }
 
     public static TransactionDeclarations Transaction { get; }
+
+    public static StreamsDeclarations Streams { get; }
+
+    public static StreamsOverrideDeclarations StreamsOverride { get; }
 
     public static SslDeclarations Ssl { get; }
 

@@ -144,10 +144,13 @@ internal static class ConfigRules
             ? new AdminError(
                 ErrorCode.InvalidConfig,
                 $"{name} must be {(number < lowest ? "greater" : "less")} than or equal to "
-                    + $"{Setting(number < lowest ? "min" : "max")}: the brokers allow {lowest} to {highest}")
+                    + $"{Setting(number < lowest ? "min" : "max")}: the brokers allow "
+                    + $"{lowest ?? 0} to {highest}")
             : null;
 
-        string Setting(string which) => $"group.{name[..dot]}.{which}{name[dot..]}";
+        // The bound of streams.num.standby.replicas is group.streams.max.standby.replicas.
+        string Setting(string which) =>
+            $"group.{name[..dot]}.{which}{name[dot..].Replace(".num.", ".", StringComparison.Ordinal)}";
 
         long? Bound(string which) =>
             BrokerSettingTable.Table.TryGet(Setting(which), out _) ? file.Long(Setting(which)) : null;

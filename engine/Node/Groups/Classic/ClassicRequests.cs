@@ -18,7 +18,8 @@ public sealed class ClassicRequests(GroupTable groups, GroupMigration protocols,
             reply(new GroupJoinResult(ErrorCode.InvalidSessionTimeout, request.MemberId));
         }
         else if (request.MemberId.Length > 0
-            && groups.Find(groupId)?.Members is null or ConsumerMembers { IsEmpty: true })
+            && groups.Find(groupId)?.Members is null or ConsumerMembers { IsEmpty: true }
+                or StreamsMembers { Count: 0 })
         {
             reply(new GroupJoinResult(ErrorCode.UnknownMemberId, request.MemberId));
         }
@@ -30,7 +31,6 @@ public sealed class ClassicRequests(GroupTable groups, GroupMigration protocols,
         else
         {
             var group = groups.FindOrAdd(groupId);
-            protocols.EndStreams(group, request);
             protocols.BeginClassic(group);
             group.Members.Join(request, reply);
             groups.Settle(group);

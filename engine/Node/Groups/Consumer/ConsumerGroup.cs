@@ -97,34 +97,21 @@ public sealed class ConsumerGroup(string id)
                 Put(member.MemberId, ConsumerRecords.Read(member, (ConsumerGroupMemberMetadataValue?)value));
                 break;
             case ConsumerGroupTargetAssignmentMemberKey member:
-                Put(_targets, member.MemberId, ConsumerRecords.Read(
+                _targets.Put(member.MemberId, ConsumerRecords.Read(
                     (ConsumerGroupTargetAssignmentMemberValue?)value));
                 break;
             case ConsumerGroupCurrentMemberAssignmentKey member:
                 Count(AssignmentOf(member.MemberId), -1);
-                Put(_assignments, member.MemberId, ConsumerRecords.Read(
+                _assignments.Put(member.MemberId, ConsumerRecords.Read(
                     (ConsumerGroupCurrentMemberAssignmentValue?)value));
                 Count(AssignmentOf(member.MemberId), 1);
                 break;
             case ConsumerGroupRegularExpressionKey pattern:
                 var matches = (ConsumerGroupRegularExpressionValue?)value;
-                Put(_matches, pattern.RegularExpression, matches?.Topics);
+                _matches.Put(pattern.RegularExpression, matches?.Topics);
                 break;
             default:
                 break;    // not a consumer group record
-        }
-    }
-
-    private static void Put<T>(SortedDictionary<string, T> rows, string key, T? value)
-        where T : class
-    {
-        if (value is null)
-        {
-            rows.Remove(key);
-        }
-        else
-        {
-            rows[key] = value;
         }
     }
 
@@ -134,7 +121,7 @@ public sealed class ConsumerGroup(string id)
         {
             _byInstance.Remove(former);
         }
-        Put(_members, memberId, member);
+        _members.Put(memberId, member);
         if (member?.InstanceId is { } instance)
         {
             _byInstance[instance] = memberId;

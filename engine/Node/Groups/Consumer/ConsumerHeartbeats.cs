@@ -167,19 +167,10 @@ internal sealed class ConsumerHeartbeats(
         return request.MemberEpoch < 0 ? null : ValidateEpoch(request);
     }
 
-    /// <summary>
-    /// Validates the member epoch. The previous epoch is accepted if the member owns only partitions of its
-    /// current assignment, because the member may have missed the last response.
-    /// </summary>
     private HeartbeatResult? ValidateEpoch(HeartbeatCommand request)
     {
         var assignment = group.AssignmentOf(request.MemberId);
-        if (request.MemberEpoch < 0
-            || request.MemberEpoch == assignment.Epoch
-            || (request.MemberEpoch == assignment.PreviousEpoch
-                && request.MemberEpoch < assignment.Epoch
-                && request.Owned is { } owned
-                && owned.All(assignment.Assigned.ContainsKey)))
+        if (request.MemberEpoch < 0 || assignment.ToHolding().Accepts(request.MemberEpoch, request.Owned))
         {
             return null;
         }

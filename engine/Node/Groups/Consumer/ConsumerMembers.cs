@@ -125,15 +125,14 @@ public sealed class ConsumerMembers : IGroupMembers
         {
             return ErrorCode.UnknownMemberId;
         }
-        var assignment = Group.AssignmentOf(member.Id);
+        var assignment = Group.AssignmentOf(member.Id).ToHolding();
         if (member.Classic is null && !commit.KnowsEpochs)
         {
             return ErrorCode.UnsupportedVersion;
         }
         return commit.Generation == assignment.Epoch
-            || (commit.Generation < assignment.Epoch && commit.Partitions.All(one =>
-                (assignment.Assigned.TryGetValue(one, out var since)
-                    || assignment.Revoking.TryGetValue(one, out since)) && since <= commit.Generation))
+            || (commit.Generation < assignment.Epoch
+                && commit.Partitions.All(one => assignment.HasOwnedSince(one, commit.Generation)))
             ? ErrorCode.None
             : OtherEpoch(member);
     }

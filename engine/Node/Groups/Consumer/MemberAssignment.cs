@@ -36,7 +36,18 @@ public sealed record MemberAssignment
 
     /// <summary>Returns this assignment, moved to the given member epoch.</summary>
     public MemberAssignment In(int epoch) =>
-        epoch == Epoch ? this : this with { Epoch = epoch, PreviousEpoch = Epoch };
+        epoch == Epoch ? this : Of(ToHolding().In(epoch));
+
+    internal Holding<TopicIdPartition> ToHolding() => new(Epoch, PreviousEpoch, State, Assigned, Revoking);
+
+    internal static MemberAssignment Of(Holding<TopicIdPartition> holding) => new()
+    {
+        Epoch = holding.Epoch,
+        PreviousEpoch = holding.PreviousEpoch,
+        State = holding.State,
+        Assigned = holding.Assigned,
+        Revoking = holding.Revoking,
+    };
 }
 
 /// <summary>The reconciliation state of a member. The numeric values are stored in records.</summary>

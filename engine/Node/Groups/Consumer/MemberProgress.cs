@@ -30,14 +30,14 @@ internal sealed class MemberProgress(
             targets.OnMembersChanged(changes);
         }
         targets.ComputeIfDue(changes);
-        var before = group.AssignmentOf(memberId);
+        var before = group.AssignmentOf(memberId).ToHolding();
         if (hasChanged || before.State != MemberState.Stable || before.Epoch != group.AssignmentEpoch)
         {
-            var next = new Reconciliation(group.AssignmentEpoch, TargetOf(memberId), owned, group.IsOwned)
-                .Next(before);
+            var next = new Reconciliation<TopicIdPartition>(
+                group.AssignmentEpoch, TargetOf(memberId), owned, group.IsOwned).Next(before);
             if (!ReferenceEquals(next, before))
             {
-                changes.Add(ConsumerRecords.Assignment(group.Id, memberId, next));
+                changes.Add(ConsumerRecords.Assignment(group.Id, memberId, MemberAssignment.Of(next)));
             }
         }
         Renew(memberId);

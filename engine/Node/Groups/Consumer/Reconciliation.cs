@@ -9,18 +9,20 @@ namespace Testbed.Node.Groups;
 /// Reconciles a member's current assignment with its target assignment (KIP-848). The member first revokes
 /// partitions, and then receives new partitions as their previous owners release them.
 /// </summary>
+/// <typeparam name="T">A partition, or a task of a streams group.</typeparam>
 /// <param name="Epoch">The epoch of the target assignment.</param>
 /// <param name="Target">The member's target assignment.</param>
 /// <param name="Owned">The partitions that the member reports as owned; null if it did not send them.</param>
 /// <param name="IsOwned">Tells whether a partition is assigned to any member or pending revocation.</param>
-internal sealed record Reconciliation(
+internal sealed record Reconciliation<T>(
     int Epoch,
-    ImmutableSortedSet<TopicIdPartition> Target,
-    IReadOnlySet<TopicIdPartition>? Owned,
-    Func<TopicIdPartition, bool> IsOwned)
+    ImmutableSortedSet<T> Target,
+    IReadOnlySet<T>? Owned,
+    Func<T, bool> IsOwned)
+    where T : struct
 {
     /// <summary>Returns the member's next assignment, or the same object if nothing changes.</summary>
-    public MemberAssignment Next(MemberAssignment now)
+    public Holding<T> Next(Holding<T> now)
     {
         var isStillRevoking = StillHas(now.Revoking.Keys);
         var kept = now.Assigned.RemoveRange(now.Assigned.Keys.Where(one => !Target.Contains(one)));
@@ -46,10 +48,10 @@ internal sealed record Reconciliation(
             {
                 State = state,
                 Assigned = kept.AddRange(free.Select(one => KeyValuePair.Create(one, Epoch))),
-                Revoking = ImmutableSortedDictionary<TopicIdPartition, int>.Empty,
+                Revoking = ImmutableSortedDictionary<T, int>.Empty,
             };
     }
 
-    private bool StillHas(IEnumerable<TopicIdPartition> partitions) =>
+    private bool StillHas(IEnumerable<T> partitions) =>
         partitions.Any(one => Owned is null || Owned.Contains(one));
 }

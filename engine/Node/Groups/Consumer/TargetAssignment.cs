@@ -21,19 +21,14 @@ internal sealed class TargetAssignment(
     /// <summary>
     /// The time until the next target assignment is due; null if the current one is up to date.
     /// </summary>
-    public long? WaitMs
-    {
-        get
-        {
-            if (group.Epoch <= group.AssignmentEpoch)
-            {
-                return null;
-            }
-            var sinceMs = host.WallMs - group.AssignedMs;
-            var intervalMs = host.ConfigOf(group.Id).AssignmentIntervalMs;
-            return group.HasTargets && sinceMs >= 0 ? long.Max(0, intervalMs - sinceMs) : 0;
-        }
-    }
+    public long? WaitMs =>
+        group.Epoch <= group.AssignmentEpoch ? null
+        : group.HasTargets ? LeftMs(host, group.AssignedMs, host.ConfigOf(group.Id).AssignmentIntervalMs)
+        : 0;
+
+    /// <summary>Returns the rest of an assignment interval. A clock that has gone back ends it.</summary>
+    public static long LeftMs(IGroupHost host, long assignedMs, int intervalMs) =>
+        host.WallMs - assignedMs is >= 0 and var sinceMs ? long.Max(0, intervalMs - sinceMs) : 0;
 
     /// <summary>Increments the group epoch after members or their subscriptions have changed.</summary>
     public void OnMembersChanged(GroupChanges changes)

@@ -60,18 +60,18 @@ public sealed class GroupMigration(GroupCoordinatorConfig terms, IGroupHost host
         return null;
     }
 
-    /// <summary>Converts an empty consumer group to a classic group when a classic member joins.</summary>
+    /// <summary>Converts an empty consumer group or streams group when a classic member joins.</summary>
     public void BeginClassic(Group group)
     {
-        if (group.Members is ConsumerMembers { IsEmpty: true } consumers)
+        if (group.Members is { IsEmpty: true } former and (ConsumerMembers or StreamsMembers))
         {
             var classic = new ClassicGroup(group.Id)
             {
-                Generation = consumers.Group.Epoch,
+                Generation = (former as ConsumerMembers)?.Group.Epoch ?? 0,
                 StateSinceMs = host.WallMs,
             };
             group.Members = new ClassicMembers(classic, terms, host);
-            host.Write([.. consumers.Delete(), ClassicRecords.Write(classic)], static _ => { });
+            host.Write([.. former.Delete(), ClassicRecords.Write(classic)], static _ => { });
         }
     }
 
@@ -94,17 +94,6 @@ public sealed class GroupMigration(GroupCoordinatorConfig terms, IGroupHost host
             group.Members = members;
             host.Write([.. consumers.Delete(), ClassicRecords.Write(classic)], static _ => { });
             members.OnLoaded();
-        }
-    }
-
-    /// <summary>Converts a streams group to a classic group when its application joins as one.</summary>
-    internal void EndStreams(Group group, JoinCommand request)
-    {
-        if (group.Members is ReservedMembers reserved && reserved.YieldsTo(request))
-        {
-            var classic = new ClassicGroup(group.Id) { StateSinceMs = host.WallMs };
-            group.Members = new ClassicMembers(classic, terms, host);
-            host.Write([.. reserved.Delete(), ClassicRecords.Write(classic)], static _ => { });
         }
     }
 

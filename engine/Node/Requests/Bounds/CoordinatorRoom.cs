@@ -48,6 +48,9 @@ internal sealed class CoordinatorRoom(
             OfMember(beat.GroupId, bytes, isNew: false),
         SyncGroupRequest when bytes > _memory.GroupBytes => TooLarge(ErrorCode.GroupMaxSizeReached),
         SyncGroupRequest when bytes > SmallRequestBytes => From(MemoryPressure.Critical),
+        StreamsGroupHeartbeatRequest { MemberEpoch: >= HeartbeatCommand.Joins } beat =>
+            bytes > _memory.GroupBytes ? TooLarge(ErrorCode.GroupMaxSizeReached)
+            : OfMember(beat.GroupId, MemberBytes(beat), isNew: beat.MemberEpoch == HeartbeatCommand.Joins),
         OffsetCommitRequest commit => OfOffsets(commit.GroupId, bytes, commit.Topics.SelectMany(
             static topic => topic.Partitions,
             (topic, part) => At(topic.Name, topic.TopicId, part.PartitionIndex))),
@@ -105,6 +108,12 @@ internal sealed class CoordinatorRoom(
             : newCount > 0 || bytes > SmallRequestBytes ? From(MemoryPressure.Critical)
             : null;
     }
+
+    /// <summary>Leaves out the topology, because the group stores it once for all members.</summary>
+    private static int MemberBytes(StreamsGroupHeartbeatRequest beat) =>
+        new[] { beat.GroupId, beat.MemberId, beat.RackId, beat.ProcessId, beat.UserEndpoint?.Host }
+            .Concat(beat.ClientTags?.Select(static tag => tag.Key + tag.Value) ?? [])
+            .Sum(static text => sizeof(int) + Encoding.UTF8.GetByteCount(text ?? ""));
 
     private TopicPartition At(string topic, Uuid id, int index) =>
         new(id.IsZero ? topic : node.Image.Topic(id)?.Name ?? "", index);

@@ -20,58 +20,18 @@ internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordi
     private const sbyte ConsumerMember = 1;
 
     protected override void Handle(
-        Exchange exchange, ConsumerGroupDescribeRequest request, DeferredResponse later)
-    {
-        var response = new ConsumerGroupDescribeResponse();
-        var missing = 1;    // 1 for this loop, plus 1 for each group that waits for a commit
-        foreach (var id in request.GroupIds)
-        {
-            var index = response.Groups.Count;
-            response.Groups.Add(
-                Describe(id, exchange.Access, request.IncludeAuthorizedOperations, out var found));
-            if (found is not null)
-            {
-                missing++;
-                found.WhenVisible(outcome =>
-                {
-                    if (outcome != ErrorCode.None)
-                    {
-                        response.Groups[index] = Failed(id, outcome, null);
-                    }
-                    RespondIfDone();
-                });
-            }
-        }
-        RespondIfDone();
-
-        void RespondIfDone()
-        {
-            missing--;
-            if (missing == 0)
-            {
-                later.Respond(response);
-            }
-        }
-    }
+        Exchange exchange, ConsumerGroupDescribeRequest request, DeferredResponse later) =>
+        new GroupDescriptions<ConsumerGroupDescribeResponseDescribedGroup>(coordinator, exchange.Access, Failed)
+            .Collect(
+                request.GroupIds,
+                ConsumerSettings.Obstacle(node),
+                (id, members) => Describe(id, members, exchange.Access, request.IncludeAuthorizedOperations),
+                groups => later.Respond(new ConsumerGroupDescribeResponse { Groups = groups }));
 
     private ConsumerGroupDescribeResponseDescribedGroup Describe(
-        string id, RequestAccess access, bool withOperations, out GroupPartition? found)
+        string id, IGroupMembers? found, RequestAccess access, bool withOperations)
     {
-        found = null;
-        if (ConsumerSettings.Obstacle(node) is { } obstacle)
-        {
-            return Failed(id, ErrorCode.UnsupportedVersion, obstacle);
-        }
-        if (!access.MayUse(AclResource.Group, id))
-        {
-            return Failed(id, ErrorCode.GroupAuthorizationFailed, null);
-        }
-        found = coordinator.FindNamed(id, out var error);
-        if (found is null)
-        {
-            return Failed(id, error, null);
-        }
-        if (found.Groups.Find(id)?.Members is not ConsumerMembers members)
+        if (found is not ConsumerMembers members)
         {
             return Failed(id, ErrorCode.GroupIdNotFound, $"there is no consumer group '{id}'");
         }

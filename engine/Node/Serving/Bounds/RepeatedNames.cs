@@ -26,6 +26,9 @@ internal static class RepeatedNames
             case OffsetFetchRequest offsets:
                 Remove(offsets.Groups, static group => group.Topics is null ? group.GroupId : null);
                 break;
+            case StreamsGroupDescribeRequest streams:
+                Remove(streams.GroupIds, static id => id);
+                break;
             case MetadataRequest { Topics: { } topics }:
                 Remove(topics, static topic => topic.TopicId.IsZero ? null : topic.TopicId.ToString());
                 break;

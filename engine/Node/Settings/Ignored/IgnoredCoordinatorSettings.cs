@@ -7,7 +7,6 @@ internal static class IgnoredCoordinatorSettings
     {
         ShareGroups(list);
         ShareCoordinator(list);
-        StreamsGroups(list);
         OtherCoordinators(list);
     }
 
@@ -41,22 +40,6 @@ internal static class IgnoredCoordinatorSettings
         list.Int("share.session.timeout.ms", 45_000).AtLeast(1).Inherits("group.share.session.timeout.ms")
             .Text("A member of this share group that sends no heartbeat for this time, in milliseconds, is "
                 + "removed.");
-        list.Int("streams.assignment.interval.ms", 1_000).AtLeast(0)
-            .Inherits("group.streams.assignment.interval.ms")
-            .Text("Shortest time between two computations of this streams group's assignment, in "
-                + "milliseconds.");
-        list.Int("streams.heartbeat.interval.ms", 5_000).AtLeast(1)
-            .Inherits("group.streams.heartbeat.interval.ms")
-            .Text("Time between two heartbeats of a member of this streams group, in milliseconds.");
-        list.Int("streams.initial.rebalance.delay.ms", 3_000).AtLeast(0)
-            .Inherits("group.streams.initial.rebalance.delay.ms")
-            .Text("How long the first assignment of this streams group waits for more members, in "
-                + "milliseconds.");
-        list.Int("streams.num.standby.replicas", 0).AtLeast(0).Inherits("group.streams.num.standby.replicas")
-            .Text("Number of standby copies of each state store in this streams group.");
-        list.Int("streams.session.timeout.ms", 45_000).AtLeast(1).Inherits("group.streams.session.timeout.ms")
-            .Text("A member of this streams group that sends no heartbeat for this time, in milliseconds, "
-                + "is removed.");
     }
 
     private static void ShareGroups(SettingList list)
@@ -136,38 +119,6 @@ internal static class IgnoredCoordinatorSettings
                 + "milliseconds.");
         list.Int("share.fetch.purgatory.purge.interval.requests", 1_000)
             .Text("Number of finished share fetches that are kept before they are cleaned up.");
-    }
-
-    private static void StreamsGroups(SettingList list)
-    {
-        list.Int("group.streams.assignment.interval.ms", 1_000).AtLeast(0).Dynamic()
-            .Text("Shortest time between two computations of a streams group's assignment, in milliseconds.");
-        list.Int("group.streams.heartbeat.interval.ms", 5_000).AtLeast(1)
-            .Text("Time between two heartbeats of a member of a streams group, in milliseconds.");
-        list.Int("group.streams.initial.rebalance.delay.ms", 3_000).AtLeast(0)
-            .Text("How long the first assignment of an empty streams group waits for more members, in "
-                + "milliseconds.");
-        list.Int("group.streams.max.assignment.interval.ms", 15_000).AtLeast(0)
-            .Text("Largest streams.assignment.interval.ms that a group can have.");
-        list.Int("group.streams.max.heartbeat.interval.ms", 15_000).AtLeast(1)
-            .Text("Largest streams.heartbeat.interval.ms that a group can have.");
-        list.Int("group.streams.max.session.timeout.ms", 60_000).AtLeast(1)
-            .Text("Largest streams.session.timeout.ms that a group can have.");
-        list.Int("group.streams.max.size", int.MaxValue).AtLeast(1)
-            .Text("Most members of one streams group.");
-        list.Int("group.streams.max.standby.replicas", 2).AtLeast(0)
-            .Text("Largest streams.num.standby.replicas that a group can have.");
-        list.Int("group.streams.min.assignment.interval.ms", 0).AtLeast(0)
-            .Text("Smallest streams.assignment.interval.ms that a group can have.");
-        list.Int("group.streams.min.heartbeat.interval.ms", 5_000).AtLeast(1)
-            .Text("Smallest streams.heartbeat.interval.ms that a group can have.");
-        list.Int("group.streams.min.session.timeout.ms", 45_000).AtLeast(1)
-            .Text("Smallest streams.session.timeout.ms that a group can have.");
-        list.Int("group.streams.num.standby.replicas", 0).AtLeast(0)
-            .Text("Number of standby copies of each state store in a streams group.");
-        list.Int("group.streams.session.timeout.ms", 45_000).AtLeast(1)
-            .Text("A member of a streams group that sends no heartbeat for this time, in milliseconds, is "
-                + "removed.");
     }
 
     private static void OtherCoordinators(SettingList list)

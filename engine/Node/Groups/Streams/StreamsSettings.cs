@@ -1,0 +1,31 @@
+using Testbed.Node.Settings;
+
+namespace Testbed.Node.Groups;
+
+/// <summary>The streams.* settings that are in force for one group.</summary>
+internal readonly struct StreamsSettings(GroupSettings settings)
+{
+    public int SessionTimeoutMs => settings.Bounded(
+        Own.SessionTimeoutMs, All.SessionTimeoutMs, All.MinSessionTimeoutMs, All.MaxSessionTimeoutMs);
+
+    public int HeartbeatIntervalMs => settings.Bounded(
+        Own.HeartbeatIntervalMs, All.HeartbeatIntervalMs,
+        All.MinHeartbeatIntervalMs, All.MaxHeartbeatIntervalMs);
+
+    public int AssignmentIntervalMs => settings.Bounded(
+        Own.AssignmentIntervalMs, All.AssignmentIntervalMs,
+        All.MinAssignmentIntervalMs, All.MaxAssignmentIntervalMs);
+
+    public int InitialDelayMs =>
+        settings.Get(Own.InitialRebalanceDelayMs, settings.Broker.Get(All.InitialRebalanceDelayMs));
+
+    public int StandbyReplicas => int.Min(
+        settings.Get(Own.NumStandbyReplicas, settings.Broker.Get(All.NumStandbyReplicas)),
+        settings.Broker.Get(All.MaxStandbyReplicas));
+
+    public int MembersMax => settings.Broker.Get(All.MaxSize);
+
+    private static StreamsOverrideDeclarations Own => Setting.StreamsOverride;
+
+    private static StreamsDeclarations All => Setting.Streams;
+}
