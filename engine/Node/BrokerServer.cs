@@ -12,6 +12,7 @@ using Testbed.Node.Quorum;
 using Testbed.Node.Registry;
 using Testbed.Node.Requests;
 using Testbed.Node.Requests.Admin;
+using Testbed.Node.Shares;
 
 namespace Testbed.Node;
 
@@ -37,6 +38,8 @@ internal sealed class BrokerServer(NodeContext node)
     public bool IsServing => _server is { IsReady: true };
 
     public RegistryService? Registry => IsServing ? _parts!.Registry : null;
+
+    public IEnumerable<(ShareKey, ShareState)> Shares => _parts?.Shares.Coordinator.States ?? [];
 
     /// <summary>The reason why the broker does not serve its partitions; null if it does.</summary>
     public string? NotReady =>

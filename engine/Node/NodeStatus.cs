@@ -4,6 +4,7 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Controller;
 using Testbed.Node.Replication;
+using Testbed.Node.Shares;
 
 namespace Testbed.Node;
 
@@ -43,6 +44,9 @@ public sealed record NodeStatus
 
     /// <summary>The groups that this broker coordinates.</summary>
     public IReadOnlyList<GroupStatus> Groups { get; init; } = [];
+
+    /// <summary>The share partitions whose state this broker stores.</summary>
+    internal IReadOnlyList<(ShareKey Key, ShareState State)> Shares { get; init; } = [];
 }
 
 /// <summary>One replica on a node. The values about the ISR and the followers are set on a leader.</summary>

@@ -1,3 +1,5 @@
+using System;
+using System.Collections.Generic;
 using Testbed.Node.Authorization;
 using Testbed.Node.Controller;
 using Testbed.Node.Requests;
@@ -9,7 +11,9 @@ using Testbed.Node.Requests.Producing;
 using Testbed.Node.Requests.Quorum;
 using Testbed.Node.Requests.Reading;
 using Testbed.Node.Requests.Security;
+using Testbed.Node.Requests.Shares;
 using Testbed.Node.Requests.Transactions;
+using Testbed.Node.Shares;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -27,7 +31,7 @@ internal static class ApiTable
     public static IApiRow[] Rows =>
     [
         .. OfRecords, .. OfLookups, .. OfGroups, .. OfTransactions, .. OfTopics, .. OfReplicas,
-        .. OfSettings, .. OfTelemetry, .. OfSecurity, .. OfNodes, .. OfQuorum, .. OfStreamsGroups,
+        .. OfSettings, .. OfTelemetry, .. OfSecurity, .. OfNodes, .. OfQuorum, .. OfShares, .. OfStreamsGroups,
     ];
 
     private static IApiRow[] OfRecords =>
@@ -47,9 +51,11 @@ internal static class ApiTable
             .OnBroker(it => new ApiVersionsHandler(it.Node, it.Served))
             .OnController(it => new ApiVersionsHandler(it.Node, it.Served)),
         Row<MetadataRequest>()
-            .OnBroker(it => new MetadataHandler(it.Admin, [it.GroupTopic, it.TransactionTopic])),
+            .OnBroker(it =>
+                new MetadataHandler(it.Admin, [it.GroupTopic, it.TransactionTopic, it.Shares.Topic])),
         Row<FindCoordinatorRequest>()
-            .OnBroker(it => new FindCoordinatorHandler(it.Node, it.GroupTopic, it.TransactionTopic)),
+            .OnBroker(it =>
+                new FindCoordinatorHandler(it.Node, it.GroupTopic, it.TransactionTopic, it.Shares.Topic)),
         Row<DescribeTopicPartitionsRequest>().OnBroker(it => new DescribeTopicPartitionsHandler(it.Node)),
         Row<DescribeClusterRequest>()
             .OnBroker(it => new DescribeClusterHandler(it.Node))
@@ -65,7 +71,7 @@ internal static class ApiTable
         Row<LeaveGroupRequest>().OnBroker(it => new LeaveGroupHandler(it.Groups)),
         Row<ListGroupsRequest>().OnBroker(it => new ListGroupsHandler(it.Groups)),
         Row<DescribeGroupsRequest>().OnBroker(it => new DescribeGroupsHandler(it.Groups)),
-        Row<DeleteGroupsRequest>().OnBroker(it => new DeleteGroupsHandler(it.Groups)),
+        Row<DeleteGroupsRequest>().OnBroker(it => new DeleteGroupsHandler(it.Groups, it.Shares.Admin)),
         Row<OffsetCommitRequest>().OnBroker(it => new OffsetCommitHandler(it.Node, it.Groups)),
         Row<OffsetFetchRequest>().OnBroker(it => new OffsetFetchHandler(it.Node, it.Groups)),
         Row<OffsetDeleteRequest>().OnBroker(it => new OffsetDeleteHandler(it.Node, it.Groups)),
@@ -104,6 +110,25 @@ internal static class ApiTable
         NewerRow<StreamsGroupDescribeRequest>()
             .OnBroker(it => new StreamsGroupDescribeHandler(it.Node, it.Groups))
             .WithoutNewestVersion(),
+    ];
+
+    private static IApiRow[] OfShares =>
+    [
+        NewerRow<ShareGroupHeartbeatRequest>().OnBroker(it => new ShareGroupHeartbeatHandler(it.Shares)),
+        NewerRow<ShareGroupDescribeRequest>()
+            .OnBroker(it => new ShareGroupDescribeHandler(it.Node, it.Groups)),
+        NewerRow<ShareFetchRequest>().OnBroker(it => new ShareFetchHandler(it.Shares)),
+        NewerRow<ShareAcknowledgeRequest>().OnBroker(it => new ShareAcknowledgeHandler(it.Shares)),
+        NewerRow<DescribeShareGroupOffsetsRequest>()
+            .OnBroker(it => new DescribeShareOffsetsHandler(it.Shares)),
+        NewerRow<AlterShareGroupOffsetsRequest>().OnBroker(it => new AlterShareOffsetsHandler(it.Shares)),
+        NewerRow<DeleteShareGroupOffsetsRequest>().OnBroker(it => new DeleteShareOffsetsHandler(it.Shares)),
+        StateRow<InitializeShareGroupStateRequest>(
+            ShareStateRequests.Calls, ShareStateResponses.OfInitialize),
+        StateRow<ReadShareGroupStateRequest>(ShareStateRequests.Calls, ShareStateResponses.OfRead),
+        StateRow<WriteShareGroupStateRequest>(ShareStateRequests.Calls, ShareStateResponses.OfWrite),
+        StateRow<DeleteShareGroupStateRequest>(ShareStateRequests.Calls, ShareStateResponses.OfDelete),
+        StateRow<ReadShareGroupStateSummaryRequest>(ShareStateRequests.Calls, ShareStateResponses.OfSummary),
     ];
 
     private static IApiRow[] OfTopics =>
@@ -253,6 +278,11 @@ internal static class ApiTable
     private static ApiRow<TRequest> NewerRow<TRequest>()
         where TRequest : class, IRequest<TRequest> =>
         Row<TRequest>().AdvertisedIf(static node => node.Shard.Knobs.HasNewerGroups);
+
+    private static ApiRow<TRequest> StateRow<TRequest>(
+        Func<TRequest, IEnumerable<ShareCall>> unpack, Func<List<ShareReply>, IResponse> pack)
+        where TRequest : class, IRequest<TRequest> => NewerRow<TRequest>()
+            .OnBroker(it => new ShareStateHandler<TRequest>(it.Shares.Coordinator, unpack, pack));
 
     private static IResponse RefuseLogin(NodeContext node, IRequest request, RequestAccess access) =>
         ErrorResponses.To(request, access.Version, ErrorCode.IllegalSaslState, NoLogin);

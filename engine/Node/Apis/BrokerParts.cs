@@ -3,6 +3,7 @@ using Testbed.Node.Registry;
 using Testbed.Node.Requests;
 using Testbed.Node.Requests.Admin;
 using Testbed.Node.Requests.Bounds;
+using Testbed.Node.Requests.Shares;
 using Testbed.Node.Requests.Transactions;
 
 namespace Testbed.Node.Apis;
@@ -19,6 +20,7 @@ internal sealed class BrokerParts
         (Served, Admin) = (served, admin);
         Groups = new GroupCoordinator(Node);
         Transactions = new TransactionServices(admin, Groups);
+        Shares = new ShareServices(admin, Groups);
         GroupTopic = new(Node, admin.Controller, GroupCoordinator.TopicSpec);
         TransactionTopic = new(Node, admin.Controller, TransactionCoordinator.TopicSpec);
         Node.Bounds.AdmitToCoordinators = new CoordinatorRoom(Node, Groups, Transactions.Coordinator).Admit;
@@ -34,6 +36,8 @@ internal sealed class BrokerParts
 
     public TransactionServices Transactions { get; }
 
+    public ShareServices Shares { get; }
+
     public CoordinatorTopic GroupTopic { get; }
 
     public CoordinatorTopic TransactionTopic { get; }
@@ -45,12 +49,14 @@ internal sealed class BrokerParts
     {
         Groups.Start();
         Transactions.Start();
+        Shares.Start();
     }
 
     /// <summary>Stops all writes at shutdown, because the logs are about to be closed.</summary>
     public void Stop()
     {
         _registry?.Stop();
+        Shares.Stop();
         Transactions.Stop();
         Groups.Stop();
     }

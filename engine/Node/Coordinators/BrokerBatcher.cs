@@ -29,6 +29,15 @@ internal sealed class BrokerBatcher<TItem, TResponse, TResult>(
     private readonly SortedDictionary<int, Link> _links = [];
     private bool _isStopped;
 
+    /// <summary>The start of the connections' client id.</summary>
+    public string Purpose { get; init; } = "transactions";
+
+    /// <summary>Whether two items can be in one request; null if all can.</summary>
+    public Func<TItem, TItem, bool>? CanCombine { get; init; }
+
+    /// <summary>Finds an item's result, for an API whose responses may have another order.</summary>
+    public Func<TItem, TResult, bool>? Matches { get; init; }
+
     /// <summary>Completes with the item's result, or with null if the broker did not respond.</summary>
     public EngineOp<TResult?> Send(NodeId broker, TItem item)
     {
@@ -62,14 +71,17 @@ internal sealed class BrokerBatcher<TItem, TResponse, TResult>(
         {
             var batch = new List<(TItem Item, EngineOp<TResult?> Result)>();
             while (batch.Count < node.Shard.Knobs.TransactionsPerRequest
-                && link.Queued.TryDequeue(out var queued))
+                && link.Queued.TryPeek(out var next)
+                && (CanCombine is null || batch.TrueForAll(one => CanCombine(one.Item, next.Item))))
             {
-                batch.Add(queued);
+                batch.Add(link.Queued.Dequeue());
             }
             var results = await Ask(broker, link, batch.ConvertAll(static one => one.Item));
             for (var i = 0; i < batch.Count; i++)
             {
-                batch[i].Result.Complete(results.ElementAtOrDefault(i));
+                var (item, result) = batch[i];
+                result.Complete(
+                    Matches is null ? results.ElementAtOrDefault(i) : results.Find(it => Matches(item, it)));
             }
         }
         link.IsSending = false;
@@ -85,7 +97,7 @@ internal sealed class BrokerBatcher<TItem, TResponse, TResult>(
         if (link.Connection?.Address != address)
         {
             link.Connection?.Close();
-            var options = node.ToBrokers("transactions");
+            var options = node.ToBrokers(Purpose);
             link.Connection = new BrokerConnection(node.Shard, address, options);
         }
         var outcome = await link.Connection.Send<TResponse>(

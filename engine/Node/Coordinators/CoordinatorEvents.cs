@@ -138,15 +138,3 @@ public readonly record struct PendingOffsetsDecided(
         fields.Add("outcome", IsCommit ? "commit" : "abort");
     }
 }
-
-/// <summary>A coordinator has loaded a share group or streams group, which it cannot serve.</summary>
-internal readonly record struct GroupReserved(string Group, string Type) : ITraceEvent
-{
-    public string Name => "group-reserved";
-
-    public void Describe(ITraceFields fields)
-    {
-        fields.Add("group", Group);
-        fields.Add("type", Type);
-    }
-}

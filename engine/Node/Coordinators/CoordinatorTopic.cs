@@ -70,7 +70,7 @@ internal sealed class CoordinatorTopic(NodeContext node, ControllerLink controll
     {
         List<CreateTopicsRequestCreatableTopicConfig> configs =
         [
-            Config("cleanup.policy", "compact"),
+            Config("cleanup.policy", spec.CleanupPolicy),
             Config("compression.type", spec.Compression),
             Config("segment.bytes", SegmentBytes().ToString(CultureInfo.InvariantCulture)),
             .. spec.MoreConfigs(factor).Select(static it => Config(it.Name, it.Value)),
@@ -131,6 +131,8 @@ internal sealed record CoordinatorTopicSpec(
     Setting<int> SegmentBytes,
     Setting<int>? MinInSync = null)
 {
+    public string CleanupPolicy { get; init; } = "compact";
+
     /// <summary>Returns further configs of the topic for its replication factor.</summary>
     public Func<int, (string Name, string Value)[]> MoreConfigs { get; init; } = static _ => [];
 }

@@ -86,10 +86,6 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorPartition, IDeadl
     {
         _shard.Trace.Emit(new GroupsLoaded(_partition.Name, Groups));
         Watcher?.OnLoaded(_node, this);
-        foreach (var group in Groups.All.Where(static one => one.Members is ReservedMembers))
-        {
-            _shard.Trace.Emit(new GroupReserved(group.Id, group.Members.GroupType));
-        }
 
         // OnDeadline calls MayChange, which starts all groups' timers, and retries while too few replicas are
         // in sync. OnDeadline needs a group id, so "" serves as a placeholder. A real group with the id "" is

@@ -75,7 +75,8 @@ internal sealed class MarkerWriter(NodeContext node, GroupCoordinator groups, Fi
     {
         var error = marker is { ProducerId: < 0 } or { ProducerEpoch: < 0 } or { CoordinatorEpoch: < -1 }
             ? ErrorCode.InvalidRequest
-            : partition.Name.Topic == TransactionCoordinator.Topic ? ErrorCode.InvalidTopicException
+            : partition.Name.Topic is TransactionCoordinator.Topic or ShareCoordinator.Topic
+                ? ErrorCode.InvalidTopicException
             : partition.CheckAppend();
         if (error != ErrorCode.None)
         {

@@ -15,6 +15,6 @@ public readonly record struct GroupRecord(
     {
         OffsetCommitKey offset => offset.Group,
         GroupMetadataKey classic => classic.Group,
-        _ => ConsumerRecords.GroupOf(key) ?? StreamsRecords.GroupOf(key),
+        _ => ConsumerRecords.GroupOf(key) ?? ShareGroupRecords.GroupOf(key) ?? StreamsRecords.GroupOf(key),
     };
 }

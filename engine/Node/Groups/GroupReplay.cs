@@ -25,22 +25,11 @@ public sealed class GroupReplay(GroupTable table, GroupCoordinatorConfig terms, 
             case var _ when StreamsRecords.GroupOf(key) is { } streams:
                 Add(streams, key, value, () => new StreamsMembers(streams, host));
                 break;
-            default:
-                if (ConsumerRecords.GroupOf(key) is { } consumer)
-                {
-                    Add(consumer, key, value);
-                }
-                else if (ReservedMembers.Read(key) is var (id, isShare, member))
-                {
-                    if (value is null)
-                    {
-                        Release(id, key, member);
-                    }
-                    else
-                    {
-                        Reserve(id, isShare, member);
-                    }
-                }
+            case var _ when ShareGroupRecords.GroupOf(key) is { } share:
+                Add(share, key, value, () => new ShareMembers(share, host));
+                break;
+            case var _ when ConsumerRecords.GroupOf(key) is { } consumer:
+                Add(consumer, key, value);
                 break;
         }
     }
@@ -52,37 +41,6 @@ public sealed class GroupReplay(GroupTable table, GroupCoordinatorConfig terms, 
         {
             var partition = new TopicPartition(at.Topic, at.Partition);
             table.Pending.Add(producer, at.Group, partition, OffsetRecords.Read(offset));
-        }
-    }
-
-    private void Reserve(string id, bool isShare, string? member)
-    {
-        var group = table.FindOrAdd(id);
-        if (group.Members is not ReservedMembers reserved || reserved.IsShare != isShare)
-        {
-            group.Members = reserved = new ReservedMembers(id, isShare);
-        }
-        if (member is not null)
-        {
-            reserved.MemberIds.Add(member);
-        }
-    }
-
-    /// <summary>Replays a tombstone of a share group or streams group.</summary>
-    private void Release(string id, ICoordinatorKey key, string? member)
-    {
-        if (table.Find(id) is not { Members: ReservedMembers reserved } group)
-        {
-            return;
-        }
-        if (key is ShareGroupMemberMetadataKey or StreamsGroupMemberMetadataKey)
-        {
-            reserved.MemberIds.Remove(member!);
-        }
-        else if (key is ShareGroupMetadataKey or StreamsGroupMetadataKey)
-        {
-            group.Members = new ClassicMembers(new ClassicGroup(id), terms, host);
-            table.DropIfVoid(group);
         }
     }
 
@@ -118,7 +76,7 @@ public sealed class GroupReplay(GroupTable table, GroupCoordinatorConfig terms, 
     }
 
     /// <summary>Replays a record of a share group or streams group.</summary>
-    internal void Add<T>(string id, ICoordinatorKey key, ICoordinatorValue? value, Func<T> create)
+    private void Add<T>(string id, ICoordinatorKey key, ICoordinatorValue? value, Func<T> create)
         where T : class, IHeartbeatMembers
     {
         if (value is null && table.Find(id)?.Members is not T)

@@ -135,11 +135,12 @@ public sealed class GroupTable
     /// <summary>
     /// Deletes offsets that have exceeded offsets.retention.minutes, and empty groups that have no offsets
     /// left. Skips groups with offsets in an open transaction, because a tombstone would cancel those too.
+    /// Share groups never expire, as in Kafka.
     /// </summary>
     public void Expire()
     {
-        var served = _groups.Values.Where(static one => one.Members is not ReservedMembers);
-        foreach (var group in served.Where(one => Pending.Of(one.Id).Count == 0).ToList())
+        var expiring = _groups.Values.Where(static one => one.Members is not ShareMembers);
+        foreach (var group in expiring.Where(one => Pending.Of(one.Id).Count == 0).ToList())
         {
             var expired = group.Offsets.Expired(group.Expiry(_terms.OffsetsRetentionMs));
             if (group.Members.IsEmpty && expired.Count == group.Offsets.Count)
@@ -151,6 +152,18 @@ public sealed class GroupTable
                 Offsets.Drop(group, expired);
             }
         }
+    }
+
+    /// <summary>Returns null if the id belongs to another group type, or is unused and stays so.</summary>
+    internal ShareMembers? FindShare(string id, bool mayCreate)
+    {
+        if (mayCreate && Find(id) is null && Pending.Of(id).Count == 0)
+        {
+            var created = new ShareMembers(id, _host);
+            FindOrAdd(id).Members = created;
+            created.Create();
+        }
+        return Find(id)?.Members as ShareMembers;
     }
 
     /// <summary>Returns the group, creating it as an empty classic group if it does not exist.</summary>

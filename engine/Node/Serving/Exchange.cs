@@ -70,6 +70,8 @@ public sealed class Exchange
 
     internal ClientSoftware Client => _connection.Client;
 
+    internal ServerConnection Connection => _connection;
+
     internal ListenerPolicy Policy => _connection.Policy;
 
     internal IShard Shard => _connection.Shard;

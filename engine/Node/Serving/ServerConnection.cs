@@ -71,7 +71,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     public IShard Shard => _shard;
 
     /// <summary>Called once, when the connection has closed for any reason.</summary>
-    public required Action Closed { get; init; }
+    public required Action Closed { get; set; }
 
     public NetworkAddress Remote => _connection.Remote;
 

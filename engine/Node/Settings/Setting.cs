@@ -17,6 +17,7 @@ internal static class Setting
         Group = new(list);
         Transaction = new(list);
         Streams = new(list);
+        Share = new(list);
         Ssl = new(list);
         Sasl = new(list);
         Network = new(list);
@@ -32,6 +33,7 @@ internal static class Setting
 
         list = new SettingList(areAllDynamic: true);
         StreamsOverride = new(list);
+        ShareOverride = new(list);
         GroupOverride = new(list);
         GroupTable = list.ToTable(IgnoredCoordinatorSettings.OfGroups);
 
@@ -53,6 +55,10 @@ internal static class Setting
     public static StreamsDeclarations Streams { get; }
 
     public static StreamsOverrideDeclarations StreamsOverride { get; }
+
+    public static ShareDeclarations Share { get; }
+
+    public static ShareOverrideDeclarations ShareOverride { get; }
 
     public static SslDeclarations Ssl { get; }
 

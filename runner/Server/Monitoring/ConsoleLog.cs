@@ -98,7 +98,7 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
         ControllerAwaited or QuorumOfAnotherCluster or QuorumVoteWithheld or SettingWithoutEffect =>
             ("cluster", LogLevel.Warning),
         AcceptingPaused or SettingLowered => ("network", LogLevel.Warning),
-        TransactionTimedOut or CoordinatorFailed or GroupReserved => ("coordinator", LogLevel.Warning),
+        TransactionTimedOut or CoordinatorFailed => ("coordinator", LogLevel.Warning),
         _ => ("storage", LogLevel.Warning),
     };
 
@@ -158,9 +158,6 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
             CoordinatorFailed it => $"{Name(it.Partition)} cannot be loaded, because {it.Reason}. Its groups "
                 + "or transactional ids have no coordinator until another replica leads it.",
             SettingLowered it => $"{it.Setting} is lowered to {it.Value}, {it.Reason}.",
-            GroupReserved it => $"'{it.Group}' is a {it.Type} group of Kafka, which Testbed does not serve. "
-                + "Its records are kept, and its id is reserved until you delete the group."
-                + (it.Type == "streams" ? " Its application can continue with group.protocol=classic." : ""),
             SettingWithoutEffect it => $"topic '{it.Topic}': {it.Setting} is a setting of Kafka that Testbed "
                 + "does not have yet; it is kept and does nothing.",
             QuorumOfAnotherCluster quorum => $"this node belongs to cluster {quorum.ClusterId}, but the "

@@ -7,6 +7,7 @@ using Testbed.Foundation;
 using Testbed.Net;
 using Testbed.Node;
 using Testbed.Node.Controller;
+using Testbed.Node.Shares;
 
 namespace Testbed.Runner.Monitoring;
 
@@ -90,6 +91,20 @@ internal sealed class NodeMeters
                 ("consumergroup", one.Id),
                 ("topic", committed.Partition.Topic),
                 ("partition", committed.Partition.Partition)));
+        OfShares("start.offset", "The start offset of a share partition.", static it => it.StartOffset);
+        OfShares("complete.records", "Complete records from a share partition's start offset on.",
+            static it => int.Max(0, it.CompleteCount));
+
+        void OfShares(string name, string text, Func<ShareState, long> read) =>
+            Gauges("testbed.share." + name, text, it =>
+                from one in it.Status.Shares
+                let topic = it.Status.Image.Topic(one.Key.Topic)?.Name
+                where topic is not null && one.State.StartOffset >= 0
+                select Of(
+                    read(one.State),
+                    ("group", one.Key.Group),
+                    ("topic", topic),
+                    ("partition", one.Key.Partition)));
 
         void Count(string name, string text, Func<ReplicaStatus, bool> counts) =>
             Gauge(Replicas + name, text, it => it.Status.Replicas.Count(counts));

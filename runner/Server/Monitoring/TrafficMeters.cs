@@ -29,6 +29,7 @@ internal sealed class TrafficMeters
     private readonly ConcurrentDictionary<(ApiKey, ErrorCode), StrongBox<long>> _errors = new();
     private readonly ConcurrentDictionary<int, StrongBox<long>> _registryStatuses = new();
     private readonly Histogram<double> _duration;
+    private readonly ShareMeters _shares;
     private (string? Name, StrongBox<long> Count) _lastRequest;    // saves most lookups in _requests
     private TopicTraffic? _lastTopic;    // saves most lookups in _topics
     private long _replicatedBytes;
@@ -39,6 +40,7 @@ internal sealed class TrafficMeters
 
     public TrafficMeters(Meter meter)
     {
+        _shares = new ShareMeters(meter);
         _duration = meter.CreateHistogram(
             "testbed.request.duration.seconds",
             description: "Time from the start of a request to its response, with waits.",
@@ -86,6 +88,7 @@ internal sealed class TrafficMeters
     public void OnEvent<T>(in T happened)
         where T : struct, ITraceEvent
     {
+        _shares.OnEvent(happened);
         switch (happened)
         {
             case RequestAnswered it:

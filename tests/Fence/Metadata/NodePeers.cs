@@ -11,7 +11,7 @@ internal static class NodePeers
     public const string Room = "Testbed.Node";
 
     private static readonly string[] Peers =
-        ["Quorum", "Controller", "Replication", "Groups", "Transactions"];
+        ["Quorum", "Controller", "Replication", "Groups", "Shares", "Transactions"];
 
     private static readonly string[] Closed = [.. Peers, "Requests", "Apis"];
 

@@ -15,7 +15,7 @@ public sealed class GroupMigration(GroupCoordinatorConfig terms, IGroupHost host
     /// </summary>
     public HeartbeatResult? BeginConsumers(Group group, HeartbeatCommand request)
     {
-        if (group.Members is ReservedMembers or IHeartbeatMembers)
+        if (group.Members is IHeartbeatMembers)
         {
             return new HeartbeatResult(
                 ErrorCode.GroupIdNotFound,

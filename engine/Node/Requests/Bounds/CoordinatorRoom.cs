@@ -57,6 +57,9 @@ internal sealed class CoordinatorRoom(
         TxnOffsetCommitRequest commit => OfOffsets(commit.GroupId, bytes, commit.Topics.SelectMany(
             static topic => topic.Partitions,
             (topic, part) => At(topic.Name, topic.TopicId, part.PartitionIndex))),
+        ShareGroupHeartbeatRequest { MemberEpoch: >= 0, SubscribedTopicNames: not null } beat =>
+            OfMember(beat.GroupId, bytes, isNew: beat.MemberEpoch == HeartbeatCommand.Joins),
+        AlterShareGroupOffsetsRequest => From(MemoryPressure.High),
         InitProducerIdRequest { TransactionalId: { } id }
             when transactions.Find(id, out _) is { } found && found.Table.Find(id) is null =>
             From(MemoryPressure.High),

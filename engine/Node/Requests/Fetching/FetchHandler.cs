@@ -84,9 +84,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             if (isConsumer && exchange.Policy.Quotas is { AreSet: true } quotas
                 && (_quota = quotas.OfFetch(exchange, request)) is not null)
             {
-                // A larger response would mute the connection for longer than clients wait.
-                var perSecond = Math.Min(_quota.PerKilosecond / 1000, limit);
-                limit = (int)Math.Min(limit, perSecond * quotas.BurstMs / 1000);
+                limit = quotas.FetchLimit(_quota, limit);
             }
             _reading = new FetchReading(node, request, exchange.Access, context, limit)
             {

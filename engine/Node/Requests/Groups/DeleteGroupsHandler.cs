@@ -1,13 +1,16 @@
 using System.Linq;
 using Testbed.Client;
+using Testbed.Foundation;
 using Testbed.Node.Coordinators;
+using Testbed.Node.Groups;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Groups;
 
 /// <summary>Handles DeleteGroups, versions 0 to 3, which deletes empty groups and their offsets.</summary>
-internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator) : GroupHandler<DeleteGroupsRequest>
+internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator, ShareAdministration shares)
+    : GroupHandler<DeleteGroupsRequest>
 {
     protected override void Handle(Exchange exchange, DeleteGroupsRequest request, DeferredResponse later)
     {
@@ -33,6 +36,11 @@ internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator) : GroupH
             {
                 result.ErrorCode = ErrorCode.NonEmptyGroup;
             }
+            else if (group.Members is ShareMembers)
+            {
+                missing++;
+                _ = DeleteShareGroup(result);
+            }
             else
             {
                 missing++;
@@ -44,6 +52,13 @@ internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator) : GroupH
             }
         }
         RespondIfDone();
+
+        async EngineTask DeleteShareGroup(DeleteGroupsResponseDeletableGroupResult result)
+        {
+            var error = await shares.Run(result.GroupId, mayCreate: false, static work => work.DeleteGroup());
+            result.ErrorCode = error.Code;
+            RespondIfDone();
+        }
 
         void RespondIfDone()
         {

@@ -4,6 +4,7 @@ using Testbed.Foundation;
 using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Requests.Reading;
+using Testbed.Node.Shares;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -11,11 +12,11 @@ namespace Testbed.Node.Requests.Groups;
 
 /// <summary>
 /// Handles FindCoordinator, versions 0 to 6. The coordinator of a group or transactional id is the leader of
-/// its partition in __consumer_offsets or __transaction_state. Share groups are not supported yet, so their
-/// keys get an error that clients do not retry.
+/// its partition in __consumer_offsets or __transaction_state. That of a share partition is found in
+/// __share_group_state.
 /// </summary>
 internal sealed class FindCoordinatorHandler(
-    NodeContext node, CoordinatorTopic offsets, CoordinatorTopic transactions)
+    NodeContext node, CoordinatorTopic offsets, CoordinatorTopic transactions, CoordinatorTopic shares)
     : RequestHandler<FindCoordinatorRequest>
 {
     private const short FirstVersionWithList = 4;
@@ -23,7 +24,6 @@ internal sealed class FindCoordinatorHandler(
     private const sbyte Group = 0;
     private const sbyte Transaction = 1;
     private const sbyte Share = 2;
-    private const string NoShares = "Testbed has no share groups yet: use a consumer group";
 
     protected override void Handle(Exchange exchange, FindCoordinatorRequest request)
     {
@@ -41,7 +41,7 @@ internal sealed class FindCoordinatorHandler(
     }
 
     private CoordinatorTopic? TopicOf(sbyte type) =>
-        type == Group ? offsets : type == Transaction ? transactions : null;
+        type == Group ? offsets : type == Transaction ? transactions : type == Share ? shares : null;
 
     private FindCoordinatorResponseCoordinator Find(Exchange exchange, sbyte type, string key)
     {
@@ -56,8 +56,16 @@ internal sealed class FindCoordinatorHandler(
         {
             return Failed(key, RequestAccess.ErrorOf(resource), access.Lacks(resource, name));
         }
-        topic?.Ensure();
-        var leader = topic is not null && node.VisibleTopic(topic.Name) is { } known
+        if (topic is null || (type == Share && exchange.Version < FirstVersionWithShares))
+        {
+            return Failed(key, ErrorCode.InvalidRequest, $"coordinator key type {type} is not supported");
+        }
+        if (type == Share && !ShareKey.IsValid(key))
+        {
+            return Failed(key, ErrorCode.InvalidRequest, "a share key looks like GROUP:TOPIC_ID:PARTITION");
+        }
+        topic.Ensure();
+        var leader = node.VisibleTopic(topic.Name) is { } known
             ? known.Partitions[CoordinatorTopic.PartitionOf(key, known.Partitions.Count)].Leader
             : NodeId.None;
         foreach (var (broker, address) in BrokerAddresses.For(node, exchange.ListenerIndex))
@@ -73,15 +81,9 @@ internal sealed class FindCoordinatorHandler(
                 };
             }
         }
-        var (error, message) = type switch
-        {
-            Group or Transaction => (ErrorCode.CoordinatorNotAvailable, topic!.Problem is { } problem
-                ? $"{topic.Name} cannot be created: {problem}"
-                : $"the {(type == Group ? "group" : "id")}'s {topic.Name} partition has no leader yet"),
-            Share when exchange.Version >= FirstVersionWithShares => (ErrorCode.InvalidRequest, NoShares),
-            _ => (ErrorCode.InvalidRequest, $"coordinator key type {type} is not supported"),
-        };
-        return Failed(key, error, message);
+        return Failed(key, ErrorCode.CoordinatorNotAvailable, topic.Problem is { } problem
+            ? $"{topic.Name} cannot be created: {problem}"
+            : $"the {(type == Group ? "group" : "id")}'s {topic.Name} partition has no leader yet");
     }
 
     private static FindCoordinatorResponseCoordinator Failed(string key, ErrorCode error, string message) =>

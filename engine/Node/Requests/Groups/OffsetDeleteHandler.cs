@@ -17,7 +17,7 @@ internal sealed class OffsetDeleteHandler(NodeContext node, GroupCoordinator coo
     {
         var found = coordinator.FindNamedToChange(request.GroupId, out var error);
         var group = found?.Groups.FindToDelete(request.GroupId);
-        if (found is null || group is null)
+        if (found is null || group is null or { Members: ShareMembers })
         {
             later.Respond(new OffsetDeleteResponse
             {

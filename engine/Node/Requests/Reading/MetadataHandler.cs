@@ -143,7 +143,7 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
 
     /// <summary>
     /// Starts the auto-creation of a topic. A coordinator's topic gets the settings that the coordinator
-    /// needs. The topic of share groups is not created, because nothing uses it yet.
+    /// needs.
     /// </summary>
     private void Create(string name, in RequestAccess access)
     {
@@ -151,7 +151,7 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
         {
             own.Ensure();
         }
-        else if (!TopicNames.IsInternal(name))
+        else
         {
             admin.AutoCreation.Ask(name, access);
         }

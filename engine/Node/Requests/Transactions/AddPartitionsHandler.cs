@@ -91,7 +91,8 @@ internal sealed class AddPartitionsHandler(NodeContext node, TransactionCoordina
     private ErrorCode Refusal(TopicPartition partition, bool isOfBroker) =>
         !isOfBroker && partition.Topic is TransactionCoordinator.Topic or GroupCoordinator.Topic
             ? ErrorCode.TopicAuthorizationFailed
-        : partition.Topic == TransactionCoordinator.Topic ? ErrorCode.InvalidTopicException
+        : partition.Topic is TransactionCoordinator.Topic or ShareCoordinator.Topic
+            ? ErrorCode.InvalidTopicException
         : node.Image.Topic(partition.Topic)?.Has(partition.Partition) == true
             ? ErrorCode.OperationNotAttempted
         : ErrorCode.UnknownTopicOrPartition;

@@ -29,6 +29,12 @@ internal static class RepeatedNames
             case StreamsGroupDescribeRequest streams:
                 Remove(streams.GroupIds, static id => id);
                 break;
+            case ShareGroupDescribeRequest share:
+                Remove(share.GroupIds, static id => id);
+                break;
+            case DescribeShareGroupOffsetsRequest starts:
+                Remove(starts.Groups, static group => group.Topics is null ? group.GroupId : null);
+                break;
             case MetadataRequest { Topics: { } topics }:
                 Remove(topics, static topic => topic.TopicId.IsZero ? null : topic.TopicId.ToString());
                 break;

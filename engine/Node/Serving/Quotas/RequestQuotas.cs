@@ -65,10 +65,14 @@ internal sealed class RequestQuotas
     }
 
     /// <summary>Returns the account for a consumer's fetched bytes; null without a quota.</summary>
-    public TokenBucket? OfFetch(Exchange exchange, FetchRequest request) =>
+    public TokenBucket? OfFetch(Exchange exchange, IRequest request) =>
         RegistryTraffic.Includes(exchange.Access, request, _node.Image)
             ? null
             : _fetched.AccountOf(_node.Image, exchange.Access, _node.Shard.Now);
+
+    /// <summary>A larger response would mute the connection for longer than clients wait.</summary>
+    public int FetchLimit(TokenBucket account, int bytesMax) =>
+        (int)Math.Min(bytesMax, Math.Min(account.PerKilosecond / 1000, bytesMax) * BurstMs / 1000);
 
     public void Charge(Exchange exchange, TokenBucket account, long bytes)
     {

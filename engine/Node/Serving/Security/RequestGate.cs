@@ -57,7 +57,9 @@ internal static class RequestGate
         ListOffsetsRequest offsets => offsets.ReplicaId >= 0,
         OffsetForLeaderEpochRequest epochs => epochs.ReplicaId >= 0,
         AddPartitionsToTxnRequest => version >= FirstAddPartitionsOfBrokers,
-        _ => request is WriteTxnMarkersRequest,
+        _ => request is WriteTxnMarkersRequest or InitializeShareGroupStateRequest
+            or ReadShareGroupStateRequest or WriteShareGroupStateRequest or DeleteShareGroupStateRequest
+            or ReadShareGroupStateSummaryRequest,
     };
 
     private static bool PassesCluster(in RequestAccess access, IRequest request, bool isOfController) =>

@@ -1,0 +1,142 @@
+using System.Collections.Generic;
+using System.Collections.Immutable;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Groups;
+using Testbed.Node.Shares;
+using Testbed.Wire;
+
+namespace Testbed.Node.Coordinators;
+
+/// <summary>
+/// Changes the state that the share coordinators have of one group. The group's records announce each change
+/// first, so that the next group coordinator can finish it.
+/// </summary>
+internal sealed class ShareGroupWork(GroupPartition host, ShareMembers members, ShareStateClient client)
+{
+    private const int CommitTimeoutMs = 5_000;
+
+    // Only a committed group epoch may become a state epoch, so that later coordinators can fence it.
+    private int _storedEpoch;
+
+    public SharedPartitions Partitions => members.Group.Partitions;
+
+    private ShareError Obstacle =>
+        host.IsClosed ? new(ErrorCode.NotCoordinator)
+        : host.MayChange() ? default(ShareError)
+        : new(ErrorCode.CoordinatorNotAvailable);
+
+    /// <summary>Initializes the subscribed partitions. After a failure the next heartbeat retries.</summary>
+    public async EngineTask Prepare()
+    {
+        Invariant.Assert(members.Work == ShareStateWork.None);
+        members.Work = ShareStateWork.Preparing;
+        if (members.Uninitialized.Select(static it => (it, (long)ShareState.Unset)).ToList() is [_, ..] fresh)
+        {
+            _ = await Initialize(fresh);
+        }
+        else if (host.Now >= members.NextCheck)
+        {
+            members.NextCheck = host.Now.PlusMs(members.SessionTimeoutMs);
+            await ReplaceLost();
+        }
+        members.Work = ShareStateWork.None;
+    }
+
+    /// <summary>Gives partitions a new state epoch and these start offsets.</summary>
+    public async EngineTask<ShareError> Initialize(List<(TopicIdPartition Partition, long Start)> starts)
+    {
+        var named = starts.Select(static it => it.Partition).ToImmutableSortedSet();
+        var error = await Delete([]);
+        error = !error.IsNone ? error : await Store(Partitions with
+        {
+            Initializing = Partitions.Initializing.Union(named.Except(Partitions.Initialized)),
+        });
+        if (!error.IsNone)
+        {
+            return error;
+        }
+        var outcomes = await AskAll(
+            ApiKey.InitializeShareGroupState,
+            starts.Select(it => (it.Partition, new ShareState(_storedEpoch, ShareState.Unset, it.Start))));
+
+        // A deleted group with this id may have left state of a higher epoch. Members can use that state.
+        var isPreparing = members.Work == ShareStateWork.Preparing;
+        var done = starts.Select(static it => it.Partition)
+            .Where((_, i) => isPreparing ? outcomes[i].IsFinal : outcomes[i].IsOk)
+            .ToList();
+        error = await Store(
+            new(Partitions.Initializing.Except(done), Partitions.Initialized.Union(done), []));
+        return error.IsNone ? FirstError(outcomes) : error;
+    }
+
+    /// <summary>Deletes the state of these topics, and finishes earlier deletions.</summary>
+    public async EngineTask<ShareError> Delete(ImmutableSortedSet<Uuid> topics)
+    {
+        if (topics.IsEmpty && Partitions.Deleting.IsEmpty)
+        {
+            return default;
+        }
+        var error = await Store(Partitions.WithDeleting(topics));
+        error = !error.IsNone ? error : FirstError(await AskAll(
+            ApiKey.DeleteShareGroupState,
+            Partitions.Deleting.SelectMany(topic => TopicIdPartition.Of(host.Topics.Find(topic)))));
+        return error.IsNone ? await Store(Partitions with { Deleting = [] }) : error;
+    }
+
+    public async EngineTask<ShareError> DeleteGroup()
+    {
+        var error = await Delete(Partitions.Topics);
+        error = error.IsNone ? Obstacle : error;
+        if (!error.IsNone)
+        {
+            return error;
+        }
+        host.Groups.Delete(host.Groups.Find(members.Group.Id)!, static _ => { });
+        return new(await host.WhenVisible(CommitTimeoutMs));
+    }
+
+    /// <summary>A deleted topic needs no state, so its error does not count.</summary>
+    private static ShareError FirstError(List<ShareOutcome> outcomes) => outcomes
+        .Select(static it => it.Error)
+        .FirstOrDefault(static it => it.Code is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition));
+
+    /// <summary>
+    /// Initializes state that was lost with its disks or by a delayed deletion. Otherwise its partition would
+    /// never deliver again. State epoch 0 cannot overwrite existing state.
+    /// </summary>
+    private async EngineTask ReplaceLost()
+    {
+        var known = Partitions.Initialized;
+        var summaries = await AskAll(ApiKey.ReadShareGroupStateSummary, known);
+        _ = await AskAll(ApiKey.InitializeShareGroupState, known.Where(
+            (_, i) => summaries[i] is { IsOk: true, State: { StateEpoch: 0, StartOffset: < 0 } }));
+    }
+
+    private async EngineTask<ShareError> Store(SharedPartitions partitions)
+    {
+        if (Obstacle is { IsNone: false } obstacle)
+        {
+            return obstacle;
+        }
+        members.Store(partitions);
+        _storedEpoch = members.Group.Epoch;
+        return new(await host.WhenVisible(CommitTimeoutMs));
+    }
+
+    private EngineTask<List<ShareOutcome>> AskAll(ApiKey api, IEnumerable<TopicIdPartition> partitions) =>
+        AskAll(api, partitions.Select(static it => (it, ShareState.None)));
+
+    private async EngineTask<List<ShareOutcome>> AskAll(
+        ApiKey api, IEnumerable<(TopicIdPartition At, ShareState State)> calls)
+    {
+        var asked = calls.Select(it => client.Ask(
+            new(api, new(members.Group.Id, it.At.Topic, it.At.Partition), it.State), () => !host.IsClosed));
+        var outcomes = new List<ShareOutcome>();
+        foreach (var outcome in asked.ToList())
+        {
+            outcomes.Add(await outcome);
+        }
+        return outcomes;
+    }
+}

@@ -1,0 +1,82 @@
+using System;
+using System.Globalization;
+using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Node.Groups;
+using Testbed.Node.Requests;
+using Testbed.Node.Settings;
+using Testbed.Node.Shares;
+using Testbed.Wire;
+
+namespace Testbed.Node.Coordinators;
+
+/// <summary>Reads the settings of one share group that the leaders of its partitions apply.</summary>
+internal sealed class ShareSettings(NodeContext node, string group)
+{
+    private (GroupSettings Source, ShareTerms? Terms) _cached;
+
+    public ShareTerms Terms
+    {
+        get
+        {
+            var settings = ConsumerSettings.SettingsOf(group, node);
+            _cached = _cached.Source == settings ? _cached : (settings, Read(settings, node.Shard.Knobs));
+            return _cached.Terms!;
+        }
+    }
+
+    /// <summary>share.auto.offset.reset.</summary>
+    public string OffsetReset =>
+        ConsumerSettings.SettingsOf(group, node).Get(Setting.ShareOverride.AutoOffsetReset, "latest")!;
+
+    /// <summary>Returns an error if share groups are disabled.</summary>
+    public static AdminError? Obstacle(NodeContext node) =>
+        node.Image.FeatureLevel(Features.ShareVersion) > 0 ? null : new(
+            ErrorCode.UnsupportedVersion,
+            "share groups are not enabled; run testbed features upgrade --feature share.version=1");
+
+    /// <summary>Returns the milliseconds of a validated by_duration:PnDTnHnMnS.</summary>
+    public static long AgeMs(string offsetReset)
+    {
+        const decimal NumberMax = 1e15m;
+        var (totalMs, start) = (0m, offsetReset.IndexOf(':', StringComparison.Ordinal) + 1);
+        for (var i = start; i < offsetReset.Length; i++)
+        {
+            if (char.IsAsciiLetter(offsetReset[i]))
+            {
+                var fits = decimal.TryParse(offsetReset[start..i], CultureInfo.InvariantCulture, out var it);
+                totalMs += Math.Min(fits ? it : NumberMax, NumberMax) * UnitMs(offsetReset[i]);
+                start = i + 1;
+            }
+        }
+        return long.CreateSaturating(totalMs);
+    }
+
+    private static int UnitMs(char unit) => char.ToUpperInvariant(unit) switch
+    {
+        'D' => 86_400_000,
+        'H' => 3_600_000,
+        'M' => 60_000,
+        'S' => 1_000,
+        _ => 0,
+    };
+
+    private static ShareTerms Read(GroupSettings settings, Knobs knobs)
+    {
+        var (one, all) = (Setting.ShareOverride, Setting.Share);
+        var lockMs = settings.Bounded(
+            one.RecordLockDurationMs, all.RecordLockDurationMs,
+            all.MinRecordLockDurationMs, all.MaxRecordLockDurationMs);
+        var deliveries = settings.Bounded(
+            one.DeliveryCountLimit, all.DeliveryCountLimit,
+            all.MinDeliveryCountLimit, all.MaxDeliveryCountLimit);
+        var locks = settings.Bounded(
+            one.PartitionMaxRecordLocks, all.PartitionMaxRecordLocks,
+            all.MinPartitionMaxRecordLocks, all.MaxPartitionMaxRecordLocks);
+        return new(lockMs >> knobs.ShareLockHalvings, deliveries, Math.Min(locks, knobs.ShareRecordLocks))
+        {
+            MayRenew = settings.Get(one.RenewAcknowledgeEnable, true),
+            IsReadCommitted = settings.Get(one.IsolationLevel, null) == "read_committed",
+        };
+    }
+}
