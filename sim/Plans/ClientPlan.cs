@@ -16,6 +16,7 @@ namespace Testbed.Sim.Plans;
 [JsonDerivedType(typeof(CarelessMemberPlan), "careless-member")]
 [JsonDerivedType(typeof(CarelessAdminPlan), "careless-admin")]
 [JsonDerivedType(typeof(CarelessTransactorPlan), "careless-transactor")]
+[JsonDerivedType(typeof(StreamsMemberPlan), "streams-member")]
 [JsonDerivedType(typeof(DeleterPlan), "deleter")]
 [JsonDerivedType(typeof(ReassignerPlan), "reassigner")]
 [JsonDerivedType(typeof(MoverPlan), "mover")]

@@ -42,7 +42,7 @@ internal static class PlanCheck
         .. WorldCheck.Problems(plan), .. SettingsCheck.Problems(plan), .. TransactionCheck.Problems(plan),
         .. SecurityCheck.Problems(plan),
         .. plan.Format?.Problems(plan) ?? [],
-        .. CarelessPlan.Problems(plan),
+        .. CarelessPlan.Problems(plan), .. StreamsMemberPlan.ProblemsOfGroups(plan),
         .. PlanKnobs.Problems(plan),
         .. HighOffsets.Problems(plan),
         .. plan.Clients.OfType<ChurnerPlan>().SelectMany(client => client.Problems(plan)),

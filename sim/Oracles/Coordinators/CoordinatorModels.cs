@@ -17,11 +17,16 @@ namespace Testbed.Sim.Oracles;
 /// <param name="shard">The broker's main shard.</param>
 /// <param name="groupIds">The groups to check. Only super users may use them.</param>
 /// <param name="transactionalIds">The transactional ids to check, with the same condition.</param>
+/// <param name="streamsIds">The ids of the streams groups to check.</param>
 internal sealed class CoordinatorModels(
-    SimShard shard, IReadOnlyList<string> groupIds, IReadOnlyList<string> transactionalIds)
+    SimShard shard,
+    IReadOnlyList<string> groupIds,
+    IReadOnlyList<string> transactionalIds,
+    IReadOnlyList<string> streamsIds)
     : ICoordinatorWatcher
 {
-    private readonly GroupCoordinatorModel _groups = new(shard, groupIds);
+    private readonly GroupCoordinatorModel _groups = new(shard, [.. groupIds.Except(streamsIds)]);
+    private readonly StreamsCoordinatorModel _streams = new(shard, streamsIds);
     private readonly TransactionCoordinatorModel _transactions = new(shard, transactionalIds);
 
     /// <summary>Does nothing unless the plan has careless clients.</summary>
@@ -35,31 +40,48 @@ internal sealed class CoordinatorModels(
         var ids = careless.OfType<CarelessTransactorPlan>().Select(static one => one.TransactionalId)
             .Union(plan.Clients.OfType<TransactionalPlan>().Select(static one => one.TransactionalId))
             .ToList();
+        var streams = careless.OfType<StreamsMemberPlan>().Select(static it => it.Group).Distinct().ToList();
         world.Trace.NewCoordinatorWatcher =
-            careless.Count > 0 ? shard => new CoordinatorModels(shard, groups, ids) : null;
+            careless.Count > 0 ? shard => new CoordinatorModels(shard, groups, ids, streams) : null;
     }
 
     public void OnRequest(Exchange exchange, IRequest request)
     {
         _groups.OnRequest(exchange, request);
+        _streams.OnRequest(exchange, request);
         _transactions.OnRequest(exchange, request);
     }
 
-    public void OnHandled(Exchange exchange) => _groups.OnHandled(exchange);
+    public void OnHandled(Exchange exchange)
+    {
+        _groups.OnHandled(exchange);
+        _streams.OnHandled(exchange);
+    }
 
     public void OnResponse(Exchange exchange, IResponse response)
     {
         _groups.OnResponse(exchange, response);
+        _streams.OnResponse(exchange, response);
         _transactions.OnResponse(exchange, response);
     }
 
-    public void OnLoaded(NodeContext node, GroupPartition groups) => _groups.OnLoaded(node, groups);
+    public void OnLoaded(NodeContext node, GroupPartition groups)
+    {
+        _groups.OnLoaded(node, groups);
+        _streams.OnLoaded(node, groups);
+    }
 
-    public void OnStep(GroupPartition groups, GroupCause cause, string? group = null) =>
+    public void OnStep(GroupPartition groups, GroupCause cause, string? group = null)
+    {
         _groups.OnStep(groups, cause, group);
+        _streams.OnStep(groups, cause, group);
+    }
 
-    public void OnWrite(GroupPartition groups, IReadOnlyList<GroupRecord> records, ProducerStamp producer) =>
+    public void OnWrite(GroupPartition groups, IReadOnlyList<GroupRecord> records, ProducerStamp producer)
+    {
         _groups.OnWrite(groups, records, producer);
+        _streams.OnWrite(groups, records.Count);
+    }
 
     public void OnLoaded(NodeContext node, TransactionPartition transactions, Instant began) =>
         _transactions.OnLoaded(node, transactions, began);

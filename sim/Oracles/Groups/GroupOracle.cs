@@ -25,7 +25,7 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
     private readonly IReadOnlyList<IGroupPromise> _promises =
     [
         new OneOwnerInGeneration(), new GivenUpFirst(), new GenerationsRise(), new NeededOffsetsStay(),
-        new OffsetsAreLogged(), new MembersAreLogged(),
+        new OffsetsAreLogged(), new MembersAreLogged(), new StreamsAreLogged(),
     ];
 
     AppendEvents IOracle.Reads => AppendEvents.Batches;

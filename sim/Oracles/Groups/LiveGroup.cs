@@ -25,6 +25,9 @@ internal sealed record LiveGroup(
     /// <summary>The ids and subscribed topics of the members of a classic group.</summary>
     public IReadOnlyList<(string Id, IReadOnlyList<string> Topics)> Readers { get; private init; } = [];
 
+    /// <summary>The streams group, or null for other group types.</summary>
+    public StreamsGroup? Streams { get; private init; }
+
     /// <param name="group">Null when the coordinator knows no such group.</param>
     /// <param name="copies">Makes the copies of the records.</param>
     public static LiveGroup Of(Group? group, RecordCopies copies)
@@ -45,6 +48,7 @@ internal sealed record LiveGroup(
             (group.Members as ConsumerMembers)?.Group)
         {
             IsRebalancing = members is { State: not ClassicState.Empty, Members.Count: > 0 } && !isSettled,
+            Streams = (group.Members as StreamsMembers)?.Group,
             Readers = members?.ProtocolType == Subscription.ProtocolType ? ReadersOf(members) : [],
         };
     }

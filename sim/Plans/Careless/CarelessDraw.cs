@@ -68,7 +68,7 @@ internal static class CarelessDraw
             plan, random, [.. producers], TransactionCoordinator.Topic, BrokerSettings.OfTransactions);
     }
 
-    private static Plan Add(
+    public static Plan Add(
         Plan plan,
         Prng random,
         List<CarelessPlan> clients,
@@ -77,7 +77,10 @@ internal static class CarelessDraw
     {
         if (!plan.Clients.OfType<CarelessAdminPlan>().Any())
         {
-            clients.Add(new CarelessAdminPlan { Id = Admin, Topic = plan.Topics[0].Name, Group = Group });
+            if (!clients.OfType<CarelessAdminPlan>().Any())
+            {
+                clients.Add(new CarelessAdminPlan { Id = Admin, Topic = plan.Topics[0].Name, Group = Group });
+            }
             plan = plan with
             {
                 // Slower producers pay for the processor time of the new clients.
@@ -104,7 +107,7 @@ internal static class CarelessDraw
     private static ClientPlan Slowed(ClientPlan client) =>
         client is ProducerPlan producer ? producer with { PauseMsMax = 3 * producer.PauseMsMax } : client;
 
-    private static IEnumerable<KeyValuePair<string, string>> GroupSettings(Prng random) =>
+    public static IEnumerable<KeyValuePair<string, string>> GroupSettings(Prng random) =>
     [
         new("group.min.session.timeout.ms", $"{CarelessPlan.SessionMsMin}"),
         new("group.initial.rebalance.delay.ms", $"{random.Below(2) * random.Below(400)}"),
@@ -139,7 +142,7 @@ internal static class CarelessDraw
     private static ImmutableSortedDictionary<string, string> Limits(Prng random)
     {
         string[] policies = ["bidirectional", "upgrade", "downgrade", "disabled"];
-        var protocols = random.Chance(1, 10) ? "classic" : "classic,consumer";
+        var protocols = random.Chance(1, 10) ? "classic" : "classic,consumer,streams";
         return ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal)
             .Add("group.max.size", $"{random.Between(1, 4)}")
             .Add("group.consumer.max.size", $"{random.Between(1, 4)}")

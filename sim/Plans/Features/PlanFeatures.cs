@@ -41,6 +41,7 @@ internal static class PlanFeatures
             NeedsTransactions = true,
             Marks = CarelessDraw.TransactionMarks,
         },
+        new("streams-groups", OneIn: 6, StreamsDraw.AddTo) { Marks = StreamsDraw.Marks },
 
         // Producers and consumers
         new("raw-records", OneIn: 5, RawRecordsDraw.AddTo) { Marks = [new("client.raw-session-used", 500)] },

@@ -41,7 +41,8 @@ internal sealed class CarelessClient(
 
     public CarelessOffsets Offsets => field ??= new CarelessOffsets(this);
 
-    private long BreakLeftMs => plan is CarelessMemberPlan { TakesBreaks: true }
+    public long BreakLeftMs =>
+        plan is CarelessMemberPlan { TakesBreaks: true } or StreamsMemberPlan { TakesBreaks: true }
         && context.Expected.Now.MsSince(default) % (ShiftMs + BreakMs) is >= ShiftMs and var ms
             ? ShiftMs + BreakMs - ms
             : 0;
@@ -51,6 +52,8 @@ internal sealed class CarelessClient(
         await (plan switch
         {
             CarelessMemberPlan member => RunMember(member),
+            StreamsMemberPlan { IsOrderly: true } thread => new OrderlyStreamsMember(this, thread).Run(),
+            StreamsMemberPlan thread => new CarelessStreamsMember(this, thread).Run(),
             CarelessTransactorPlan transactor => new CarelessTransactor(this, transactor).Run(),
             _ => new CarelessAdmin(this).Run(),
         });
@@ -58,7 +61,9 @@ internal sealed class CarelessClient(
     }
 
     /// <summary>Decides whether to be careless now. Grave slips have a higher rarity.</summary>
-    public bool Slips(int rarity = 1) => IsWorkTime && Random.Below((long)plan.SlipsOneIn * rarity) == 0;
+    public bool Slips(int rarity = 1) => IsWorkTime
+        && plan is not StreamsMemberPlan { IsOrderly: true }
+        && Random.Below((long)plan.SlipsOneIn * rarity) == 0;
 
     /// <summary>Decides whether a member lives on. Static members restart more often.</summary>
     public bool Stays() =>

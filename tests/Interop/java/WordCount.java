@@ -5,9 +5,9 @@ import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 
 /**
- * WordCount.java BROKERS INPUT OUTPUT STATE_FOLDER: a Kafka Streams application with exactly_once_v2. The key
- * and the value of an input record are one word each. The output has every new count of every word. The
- * process exits after a fatal error.
+ * WordCount.java BROKERS INPUT OUTPUT STATE_FOLDER [streams]: a Kafka Streams application with
+ * exactly_once_v2. The key and the value of an input record are one word each. The output has every new count
+ * of every word. With "streams", two threads form a streams group. The process exits after a fatal error.
  */
 public class WordCount {
     public static void main(String[] arguments) {
@@ -29,8 +29,14 @@ public class WordCount {
         settings.put("default.key.serde", Serdes.StringSerde.class);
         settings.put("default.value.serde", Serdes.StringSerde.class);
         settings.put("statestore.cache.max.bytes", 0);    // a cache would merge the counts of a word
-        settings.put("session.timeout.ms", 6000);
-        settings.put("heartbeat.interval.ms", 1000);
+        if (arguments.length > 4) {
+            settings.put("group.protocol", arguments[4]);
+            settings.put("num.stream.threads", 2);
+            settings.put("application.server", "localhost:1");    // only announced to the other members
+        } else {
+            settings.put("session.timeout.ms", 6000);
+            settings.put("heartbeat.interval.ms", 1000);
+        }
 
         var streams = new KafkaStreams(builder.build(), settings);
         streams.setUncaughtExceptionHandler(failure -> {

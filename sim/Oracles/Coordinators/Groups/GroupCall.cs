@@ -69,14 +69,14 @@ internal sealed record GroupCall(
             (model, reply) => model.Join(ModelMember.Of(join, protocols, reply), join.ProtocolType, reply));
     }
 
-    private static IEnumerable<GroupCall> Each(List<string> groups, Func<string, int, GroupCall> part) =>
+    public static IEnumerable<GroupCall> Each(List<string> groups, Func<string, int, GroupCall> part) =>
         groups.Select((id, at) => part(id, at) with { HasSiblings = groups.Count > 1 });
 
-    private static GroupCall Read<TResponse>(
+    public static GroupCall Read<TResponse>(
         string group, Func<TResponse, ErrorCode?> errorOf, Action<GroupModel, ExpectedReply> apply) =>
         new(group, Writes: false, response => errorOf((TResponse)response), apply);
 
-    private static GroupCall Write<TResponse>(
+    public static GroupCall Write<TResponse>(
         string group, Func<TResponse, ErrorCode?> errorOf, Action<GroupModel, ExpectedReply> apply) =>
         Read(group, errorOf, apply) with { Writes = true };
 }

@@ -1,0 +1,75 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using Testbed.Node.Controller;
+using Testbed.Node.Coordinators;
+using Testbed.Node.Groups;
+using Testbed.Sim.Plans;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>What the current topics and settings mean for a streams group with a sample topology.</summary>
+internal sealed class StreamsWorld
+{
+    private readonly CoordinatorTerm _term;
+    private readonly string _group;
+    private readonly StreamsGroupTopologyValue _topology;
+
+    public StreamsWorld(CoordinatorTerm term, string group, StreamsGroupTopologyValue topology)
+    {
+        (_term, _group, _topology) = (term, group, topology);
+        Parts = [.. topology.Subtopologies.OrderBy(static it => it.SubtopologyId, StringComparer.Ordinal)];
+        var counts = SampleTopology.Of(group, Parts[0].SubtopologyId).TaskCounts(PartitionsOf);
+        var internals = Parts.Zip(counts ?? []).SelectMany(
+            static it => it.First.StateChangelogTopics.Concat(it.First.RepartitionSourceTopics),
+            (it, topic) => (Has: PartitionsOf(topic.Name), Needs: it.Second)).ToList();
+        Obstacle = Parts.SelectMany(static it => it.SourceTopics).Any(it => PartitionsOf(it) == 0)
+                ? StreamsStatus.MissingSourceTopics
+            : counts is null || internals.Exists(static it => it.Has > 0 && it.Has != it.Needs)
+                ? StreamsStatus.IncorrectlyPartitionedTopics
+            : internals.Exists(static it => it.Has == 0) ? StreamsStatus.MissingInternalTopics
+            : null;
+        Tasks = Obstacle is not null ? [] :
+        [
+            .. Parts.Zip(counts!).SelectMany(
+                static it => Enumerable.Range(0, it.Second),
+                static (it, i) => new StreamsTask(it.First.SubtopologyId, i)),
+        ];
+    }
+
+    public List<StreamsGroupTopologyValueSubtopology> Parts { get; }
+
+    public StreamsStatus? Obstacle { get; }
+
+    public List<StreamsTask> Tasks { get; }
+
+    public int StandbyReplicas =>
+        (int)Math.Min(Own("num.standby.replicas"), _term.Setting("group.streams.max.standby.replicas"));
+
+    public StreamsInputs Inputs => new(
+        TopicsHash.Of(new StreamsTopology(_topology).Topics, new ClusterTopics(_term.Node)),
+        Obstacle is null ? _topology.Epoch : -1,
+        $"{StandbyReplicas}");
+
+    /// <summary>Returns the group's override of a setting, or else the broker's value.</summary>
+    public long Own(string name) =>
+        _term.Image.Configs(new(ConfigResourceType.Group, _group)).TryGetValue($"streams.{name}", out var text)
+            ? long.Parse(text, CultureInfo.InvariantCulture)
+            : _term.Setting($"group.streams.{name}");
+
+    public long Bounded(string name) => Math.Max(
+        _term.Setting($"group.streams.min.{name}"),
+        Math.Min(Own(name), _term.Setting($"group.streams.max.{name}")));
+
+    public int PartitionsOf(string topic) => _term.Image.Topic(topic)?.Partitions.Count ?? 0;
+
+    public bool IsStateful(StreamsTask task) =>
+        Parts.Exists(it => it.SubtopologyId == task.Subtopology && it.StateChangelogTopics.Count > 0);
+
+    /// <summary>Returns the input topics of one subtopology, or of all for null.</summary>
+    public IEnumerable<string> InputsOf(string? subtopology) => Parts
+        .Where(it => it.SubtopologyId == (subtopology ?? it.SubtopologyId))
+        .SelectMany(static it => it.RepartitionSourceTopics.Select(topic => topic.Name).Concat(it.SourceTopics));
+}
