@@ -5,6 +5,7 @@ using Testbed.Node.Apis;
 using Testbed.Node.Boot;
 using Testbed.Node.Controller;
 using Testbed.Node.Followers;
+using Testbed.Node.Groups;
 using Testbed.Node.Logs;
 using Testbed.Node.Metadata;
 using Testbed.Node.Placement;
@@ -52,7 +53,10 @@ internal sealed class BrokerServer(NodeContext node)
             static group => new GroupStatus(
                 group.Id,
                 group.Members.StateName,
-                [.. group.Offsets.All.Select(static one => (one.Key, new Offset(one.Value.Offset)))]));
+                [.. group.Offsets.All.Select(static one => (one.Key, new Offset(one.Value.Offset)))])
+            {
+                StreamsEpoch = (group.Members as StreamsMembers)?.Group.Epoch,
+            });
 
     /// <summary>
     /// Binds the listeners. Requests wait until <see cref="Start"/> has completed. Returns an error message,

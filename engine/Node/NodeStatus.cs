@@ -82,4 +82,8 @@ public sealed record DirectoryStatus(string Path, string? OfflineReason)
 
 /// <summary>One group and its committed offsets.</summary>
 public sealed record GroupStatus(
-    string Id, string State, IReadOnlyList<(TopicPartition Partition, Offset Offset)> Offsets);
+    string Id, string State, IReadOnlyList<(TopicPartition Partition, Offset Offset)> Offsets)
+{
+    /// <summary>The group epoch of a streams group; null for other group types.</summary>
+    internal int? StreamsEpoch { get; init; }
+}

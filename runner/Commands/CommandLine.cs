@@ -145,6 +145,7 @@ public static class CommandLine
             OffsetsCommand.Build(output),
             GroupsCommand.Build(output, new GroupsPrinter(output)),
             GroupsCommand.Build(output, new ShareGroupsPrinter(output)),
+            GroupsCommand.Build(output, new StreamsGroupsPrinter(output)),
             ListGroupsCommand.Build(output),
             TransactionsCommand.Build(output),
             ConfigsCommand.Build(output),

@@ -79,6 +79,8 @@ internal sealed class GroupsCommand
             : throw new CommandException(string.Join(Environment.NewLine, _problems));
     }
 
+    private StreamsSteps Steps(GroupAdminQueries queries) => new(_flags, _parsed, queries, _output);
+
     private async Task<IReadOnlyList<string>> Names(GroupAdminQueries queries) =>
         _parsed.GetValue(_flags.AllGroups)
             ? [.. (await All(queries)).Where(IsOfConsumers).Select(static group => group.Id)]
@@ -143,12 +145,13 @@ internal sealed class GroupsCommand
     {
         var withMembers = _parsed.GetValue(_flags.Members);
         var withState = FlagRules.IsGiven(_parsed.CommandResult, _flags.State);
+        var withTopology = _parsed.GetValue(_flags.Streams.Topology);
         var isVerbose = _parsed.GetValue(_flags.Verbose);
         var described = new List<(GroupDescription, IReadOnlyList<GroupProgress>)>();
         await ForEach(await Names(queries), async name =>
         {
             var group = await queries.Describe(name);
-            var needsProgress = _json is not null || (!withMembers && !withState);
+            var needsProgress = _json is not null || !(withMembers || withState || withTopology);
             var progress = needsProgress ? await queries.Progress(group) : [];
             described.Add((group, progress));
             if (progress.FirstOrDefault(static one => one.End is null) is { } unknown)
@@ -175,6 +178,10 @@ internal sealed class GroupsCommand
             if (withMembers)
             {
                 _dialect.PrintMembers(group, isVerbose);
+            }
+            else if (withTopology)
+            {
+                new StreamsGroupsPrinter(_output).PrintTopology(group);
             }
             else if (withState)
             {
@@ -209,12 +216,14 @@ internal sealed class GroupsCommand
                     + $"inactive, but the current state is {group.State}. Stop its members. To list them: "
                     + $"testbed {Family.Command} --describe --members --group {name}");
             }
-            var offsets = await reset.Plan(name, _flags.Topics(_parsed));
+            var internals = await Steps(queries).TopicsToDelete(name);
+            var offsets = await reset.Plan(name, await Steps(queries).Scopes(name));
             if (isDone)
             {
                 await queries.Alter(name, offsets);
             }
             plans.Add((name, offsets));
+            await Steps(queries).Delete(internals, isDone);
         });
         if (plans.Count > 0 || _problems.Count == 0)
         {
@@ -263,10 +272,14 @@ internal sealed class GroupsCommand
     private async Task DeleteOffsets(
         ClientSession session, GroupAdminQueries queries, CancellationToken cancel)
     {
-        var partitions = await queries.Partitions(_flags.Topics(_parsed));
         var done = new List<string>();
-        foreach (var name in await Names(queries))
+        await ForEach(await Names(queries), async name =>
         {
+            if (Family == GroupFamily.Streams)
+            {
+                await queries.Describe(name);    // OffsetDelete would also change a consumer group
+            }
+            var partitions = await queries.Partitions(await Steps(queries).Scopes(name));
             var result = await session.Run(
                 cluster => new Admin(cluster).DeleteGroupOffsets(name, partitions, _timeoutMs), cancel);
             if (result.IsOk && result.Refused.Count == 0)
@@ -276,7 +289,7 @@ internal sealed class GroupsCommand
                 {
                     _printer.PrintLine($"Request succeeded for deleting offsets from group {name}.");
                 }
-                continue;
+                return;
             }
             _problems.AddRange(result.Refused.Select(one =>
                 $"group '{name}': the offset of {one.Key} was not deleted: {ClientErrors.Words(one.Value)}"));
@@ -288,7 +301,7 @@ internal sealed class GroupsCommand
             {
                 _problems.Add($"group '{name}': the other offsets are deleted");
             }
-        }
+        });
         _json?.PrintDeleted(done);
     }
 
@@ -328,10 +341,12 @@ internal sealed class GroupsCommand
                 await queries.Describe(name);    // DeleteGroups would delete a group of any kind
             }
 
+            var internals = await Steps(queries).TopicsToDelete(name);
             var outcome = await session.Run(it => new Admin(it).DeleteGroup(name, _timeoutMs), cancel);
             deleted.Add(outcome.Error == ErrorCode.None
                 ? name
                 : throw GroupAdminQueries.Failure(name, outcome.Error, outcome.Message, Family));
+            await Steps(queries).Delete(internals, isDone: true);
         });
         var names = string.Join(", ", deleted.Select(static name => $"'{name}'"));
         if (_json is not null)

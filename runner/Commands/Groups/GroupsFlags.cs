@@ -30,7 +30,9 @@ internal sealed class GroupsFlags(GroupFamily family)
         new("--delete") { Description = "Deletes groups without members, with their offsets." },
     ];
 
-    private readonly Option<string[]> _topics = new("--topic")
+    private readonly Option<string[]> _topics = new(
+        family == GroupFamily.Streams ? "--input-topic" : "--topic",
+        family == GroupFamily.Streams ? ["--topic"] : [])
     {
         Description = "A topic, or some of its partitions, as in orders:0,1. May be repeated.",
         HelpName = "name[:n,...]",
@@ -40,6 +42,8 @@ internal sealed class GroupsFlags(GroupFamily family)
     public ClientFlags Client { get; } = new();
 
     public ResetFlags Reset { get; } = new();
+
+    public StreamsFlags Streams { get; } = new();
 
     public Option<string[]> Groups { get; } = new("--group")
     {
@@ -103,6 +107,7 @@ internal sealed class GroupsFlags(GroupFamily family)
         [
             .. _verbs, Groups, AllGroups, _topics, Offsets, Members, State, Verbose, TimeoutMs, Json,
             .. family == GroupFamily.Consumer ? new Option[] { Type, Pattern } : [],
+            .. family == GroupFamily.Streams ? Streams.All : [],
         ];
         foreach (var option in options)
         {
@@ -144,14 +149,20 @@ internal sealed class GroupsFlags(GroupFamily family)
         {
             result.AddError("--offsets, --members and --state exclude each other.");
         }
-        Allow(result, isDescribe, "describe", Offsets, Members, Verbose);
+        if (FlagRules.IsGiven(result, Streams.Topology) && parts.Any(it => FlagRules.IsGiven(result, it)))
+        {
+            result.AddError("--topology excludes --offsets, --members and --state.");
+        }
+        Allow(result, isDescribe, "describe", Offsets, Members, Verbose, Streams.Topology);
         Allow(result, isDescribe || verb == GroupsVerb.List, "describe and list", State);
         Allow(result, verb == GroupsVerb.List, "list", Type);
         var hasTopics = verb is GroupsVerb.ResetOffsets or GroupsVerb.DeleteOffsets;
-        Allow(result, hasTopics, "reset-offsets and delete-offsets", _topics);
-        if (verb == GroupsVerb.DeleteOffsets && !FlagRules.IsGiven(result, _topics))
+        Option topics = result.GetValue(Streams.AllInputs) ? Streams.AllInputs : _topics;
+        Allow(result, hasTopics, "reset-offsets and delete-offsets", topics);
+        Streams.Validate(result, verb, _topics);
+        if (verb == GroupsVerb.DeleteOffsets && !FlagRules.IsGiven(result, topics))
         {
-            result.AddError("delete-offsets needs --topic.");
+            result.AddError($"delete-offsets needs {topics.Name}.");
         }
         if (verb == GroupsVerb.DeleteOffsets && family == GroupFamily.Share
             && result.GetValue(_topics)!.Any(static it => it.Contains(':')))
@@ -159,7 +170,7 @@ internal sealed class GroupsFlags(GroupFamily family)
             result.AddError("a share group deletes the offsets of whole topics: leave out the partitions.");
         }
 
-        Reset.Validate(result, verb == GroupsVerb.ResetOffsets, _topics);
+        Reset.Validate(result, verb == GroupsVerb.ResetOffsets, topics);
         ValidateWords(result);
     }
 
@@ -187,7 +198,7 @@ internal sealed class GroupsFlags(GroupFamily family)
         {
             if (TopicScope.Read(text) is null)
             {
-                result.AddError($"--topic '{text}' is invalid: write orders or orders:0,1.");
+                result.AddError($"{_topics.Name} '{text}' is invalid: write orders or orders:0,1.");
             }
         }
         foreach (var (flag, known) in new[] { (State, family.States), (Type, Types) })
@@ -202,7 +213,7 @@ internal sealed class GroupsFlags(GroupFamily family)
         }
     }
 
-    private static void Allow(CommandResult result, bool isAllowed, string verbs, params Option[] flags)
+    public static void Allow(CommandResult result, bool isAllowed, string verbs, params Option[] flags)
     {
         foreach (var flag in flags.Where(flag => !isAllowed && FlagRules.IsGiven(result, flag)))
         {

@@ -1,7 +1,9 @@
 using System.Collections.Generic;
+using System.Linq;
 using System.Text.Json;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Runner;
 
@@ -61,7 +63,25 @@ internal sealed class GroupsJson(Output output)
             json.WriteString("host", member.Host);
             json.WriteNumberOrNull("epoch", member.Epoch);
             json.WriteObjects("assignment", member.Assignment, json.WritePartition);
+            if (group.Streams?.Members.Find(it => it.MemberId == member.Id) is { } thread)
+            {
+                json.WriteString("processId", thread.ProcessId);
+                json.WriteString("endpoint", thread.UserEndpoint is { } at ? $"{at.Host}:{at.Port}" : null);
+                WriteTasks(json, "activeTasks", thread.Assignment.ActiveTasks);
+                WriteTasks(json, "standbyTasks", thread.Assignment.StandbyTasks);
+                WriteTasks(json, "targetActiveTasks", thread.TargetAssignment.ActiveTasks);
+                WriteTasks(json, "targetStandbyTasks", thread.TargetAssignment.StandbyTasks);
+            }
         });
+        if (group.Streams is not null)
+        {
+            json.WriteObjects("topology", StreamsTopics.Of(group), it =>
+            {
+                json.WriteString("subtopology", it.Subtopology);
+                json.WriteString("role", it.Role);
+                json.WriteString("topic", it.Name);
+            });
+        }
         json.WriteObjects("offsets", progress, one =>
         {
             json.WritePartition(one.Partition);
@@ -72,4 +92,10 @@ internal sealed class GroupsJson(Output output)
             json.WriteString("memberId", one.Member?.Id);
         });
     }
+
+    /// <summary>Writes task ids as Kafka Streams logs them, such as 1_0.</summary>
+    private static void WriteTasks(
+        Utf8JsonWriter json, string name, List<StreamsGroupDescribeResponseTaskIds> tasks) =>
+        json.WriteStrings(
+            name, [.. tasks.SelectMany(static it => it.Partitions, static (it, i) => $"{it.SubtopologyId}_{i}")]);
 }

@@ -131,8 +131,8 @@ internal sealed class ResetFlags
         if (isFile ? FlagRules.IsGiven(result, topics) : count != 1)
         {
             result.AddError(isFile
-                ? "--from-file says which partitions: leave out --topic."
-                : "say which partitions: --topic or --all-topics.");
+                ? $"--from-file says which partitions: leave out {topics.Name}."
+                : $"say which partitions: {topics.Name} or --all-topics.");
         }
         ValidateTimes(result);
     }

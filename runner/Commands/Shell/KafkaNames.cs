@@ -35,6 +35,7 @@ internal static class KafkaNames
         ["kafka-server-stop"] = ["stop"],
         ["kafka-share-consumer-perf-test"] = ["perf", "share-consume"],
         ["kafka-share-groups"] = ["share-groups"],
+        ["kafka-streams-groups"] = ["streams-groups"],
         ["kafka-storage"] = [],
         ["kafka-topics"] = ["topics"],
         ["kafka-transactions"] = ["transactions"],

@@ -116,6 +116,15 @@ internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, C
         }
         var progress = new List<GroupProgress>();
         var partitions = readers.Keys.Union(committed.Keys).Order().ToList();
+        if (Family == GroupFamily.Streams && partitions.Count > 0)
+        {
+            // An input topic may have fewer partitions than its subtopology has tasks.
+            var names = partitions.Select(static it => it.Topic).Distinct().ToList();
+            var topics = await session.Query(admin => admin.DescribeTopics(names, timeoutMs), cancel);
+            var counts = topics.Where(static it => it.Error == ErrorCode.None)
+                .ToDictionary(static it => it.Name, static it => it.Partitions.Count);
+            partitions.RemoveAll(it => it.Partition >= counts.GetValueOrDefault(it.Topic, int.MaxValue));
+        }
         foreach (var (partition, end) in partitions.Zip(await FindAll(partitions, OffsetFinder.Latest)))
         {
             progress.Add(new GroupProgress(
@@ -152,6 +161,20 @@ internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, C
             }
         }
         return [.. partitions];
+    }
+
+    /// <summary>Deletes internal topics of a streams group. A topic that is already gone is no error.</summary>
+    public async Task DeleteTopics(IReadOnlyList<string> names)
+    {
+        var outcomes = await session.Query(admin => admin.DeleteTopics(names, timeoutMs), cancel);
+        var failures = outcomes
+            .Where(static it => it.Error is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition))
+            .Select(static it => $"topic '{it.Name}' remains: {ClientErrors.Words(it.Error, it.Message)}")
+            .ToList();
+        if (failures.Count > 0)
+        {
+            throw new CommandException(string.Join(Environment.NewLine, failures));
+        }
     }
 
     /// <summary>Looks up many offsets at once, so that offline partitions share their timeout.</summary>

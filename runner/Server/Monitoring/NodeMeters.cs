@@ -80,6 +80,13 @@ internal sealed class NodeMeters
             it.Own.UnderReplicated.Count);
         Gauge("testbed.follower.lag.max", "The most records that a follower lacks.", static it =>
             it.Status.Replicas.Max(static one => (long?)one.FollowerLag) ?? 0);
+        Gauges("testbed.streams.group.epoch", "The epoch of a streams group.", static it =>
+            from one in it.Status.Groups
+            where one.StreamsEpoch is not null
+            select Of(one.StreamsEpoch!.Value, ("group", one.Id)));
+        Gauges("testbed.streams.groups", "Streams groups that this broker coordinates.", static it =>
+            it.Status.Groups.Where(static one => one.StreamsEpoch is not null).CountBy(static one => one.State)
+                .Select(static one => Of(one.Value, ("state", one.Key))));
         Gauges("testbed.groups", "Groups that this broker coordinates.", static it =>
             it.Status.Groups.CountBy(static one => one.State)
                 .Select(static one => Of(one.Value, ("state", one.Key))));

@@ -1,5 +1,6 @@
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Models;
 using Testbed.Node.Controller;
 using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
@@ -58,7 +59,7 @@ internal sealed class OrderlyStreamsMember(CarelessClient client, StreamsMemberP
         var image = client.Topics.Image;
         var configs = image.Configs(new ConfigResource(ConfigResourceType.Topic, name));
         if (image.Topic(name)?.Partitions is not { Count: SampleTopology.SourcePartitions } partitions
-            || partitions[0].Replicas.Length != 1
+            || partitions[0].Replicas.Count != 1
             || !configs.Contains(new("retention.ms", "-1")))
         {
             client.Context.Check(new BrokenPromise(

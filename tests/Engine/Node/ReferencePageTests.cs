@@ -89,7 +89,7 @@ public sealed class ReferencePageTests
 
     private static string Row(IApiRow row)
     {
-        var (api, needs) = (ApiCatalogue.Of(row.Api), ApiPermissions.Of(row.Api));
+        var (api, needs) = (row.Entry, ApiPermissions.Of(row.Api));
         var versions = string.Join(" to ", new[] { api.LowestVersion, api.HighestStableVersion }.Distinct());
         AclResource[] resources =
             [AclResource.Cluster, AclResource.Topic, AclResource.Group, AclResource.TransactionalId];

@@ -27,6 +27,8 @@ internal sealed class ExactlyOnceRun : IAsyncDisposable
         $"offsets.topic.num.partitions={CoordinatorPartitionCount}",
         $"transaction.state.log.num.partitions={CoordinatorPartitionCount}",
         "transaction.abort.timed.out.transaction.cleanup.interval.ms=1000",
+        "group.streams.min.heartbeat.interval.ms=1000", "group.streams.heartbeat.interval.ms=1000",
+        "group.streams.min.session.timeout.ms=10000", "group.streams.session.timeout.ms=10000",
     ];
 
     public ClusterProcesses Cluster { get; }

@@ -33,7 +33,8 @@ internal sealed class Processor : IAsyncDisposable
     /// <summary>The third-party programs that a kind needs.</summary>
     public static string[] Needs(ProcessorKind kind) => kind switch
     {
-        ProcessorKind.Streams or ProcessorKind.JavaCopier => [Clients.Kcat, Clients.JavaTools],
+        ProcessorKind.Streams or ProcessorKind.StreamsGroup or ProcessorKind.JavaCopier =>
+            [Clients.Kcat, Clients.JavaTools],
         ProcessorKind.ConfluentPython => [Clients.Kcat, Clients.ConfluentPython],
         _ => [Clients.Kcat],
     };
@@ -51,7 +52,7 @@ internal sealed class Processor : IAsyncDisposable
     /// <summary>Waits until the program has processed the input, stops it, and checks its output.</summary>
     public async Task<ProcessorResult> Finish(IReadOnlyList<string> input)
     {
-        var expected = Kind == ProcessorKind.Streams ? WordCounts(input) : input;
+        var expected = Kind is ProcessorKind.Streams or ProcessorKind.StreamsGroup ? WordCounts(input) : input;
         if (_problems.Count == 0)
         {
             await _output.Reads(expected.Count);
@@ -83,9 +84,10 @@ internal sealed class Processor : IAsyncDisposable
 
     private CommandLine Command(string input) => Kind switch
     {
-        ProcessorKind.Streams => JavaTool.Command(
+        ProcessorKind.Streams or ProcessorKind.StreamsGroup => JavaTool.Command(
             "class", System.IO.Path.Combine(Clients.TestFolder, "java", "WordCount.java"),
-            _cluster.Bootstrap, input, Output, _state.Path),
+            _cluster.Bootstrap, input, Output, _state.Path,
+            Kind == ProcessorKind.Streams ? "classic" : "streams"),
         ProcessorKind.JavaCopier => JavaTool.Command(
             "class", "org.apache.kafka.tools.TransactionalMessageCopier", "--broker-list", _cluster.Bootstrap,
             "--input-topic", input, "--input-partition", "0", "--output-topic", Output,

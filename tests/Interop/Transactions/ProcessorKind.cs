@@ -6,6 +6,9 @@ public enum ProcessorKind
     /// <summary>`java/WordCount.java`, on Kafka Streams.</summary>
     Streams,
 
+    /// <summary>The same program with group.protocol=streams (KIP-1071).</summary>
+    StreamsGroup,
+
     /// <summary>
     /// Kafka's TransactionalMessageCopier. It stands in for verifiable-producer, which never begins a
     /// transaction. It exits when it has copied the records that existed at its start.

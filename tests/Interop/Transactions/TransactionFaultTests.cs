@@ -11,6 +11,9 @@ public sealed class TransactionFaultTests(TransactionsUnderFaults run, ITestOutp
     public void Kafka_Streams_counts_each_word_exactly_once() => Check(ProcessorKind.Streams);
 
     [ClientFact(Clients.Kcat, Clients.JavaTools)]
+    public void A_streams_group_counts_each_word_exactly_once() => Check(ProcessorKind.StreamsGroup);
+
+    [ClientFact(Clients.Kcat, Clients.JavaTools)]
     public void The_Java_client_copies_each_record_exactly_once() => Check(ProcessorKind.JavaCopier);
 
     [ClientFact(Clients.Kcat, Clients.ConfluentPython)]

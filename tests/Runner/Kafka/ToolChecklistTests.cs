@@ -36,6 +36,11 @@ public sealed class ToolChecklistTests
           --offsets --reset-offsets --shift-by --state --timeout --to-current --to-datetime --to-earliest
           --to-latest --to-offset --topic --type --validate-regex --verbose;
         list-groups: --command-config --consumer --group-type --list --protocol --share --streams;
+        streams-groups: --all-groups --all-input-topics --bootstrap-server --by-duration --command-config
+          --delete --delete-all-internal-topics --delete-internal-topic --delete-offsets --describe --dry-run
+          --execute --export --from-file --group --input-topic --list --members --offsets --reset-offsets
+          --shift-by --state --timeout --to-current --to-datetime --to-earliest --to-latest --to-offset
+          --verbose;
         perf produce: --bootstrap-server --topic --num-records --payload-delimiter --throughput
           --producer-props --command-property --producer.config --command-config !--print-metrics
           !--transactional-id !--transaction-duration-ms --warmup-records !--reporting-interval

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Apis;
 using Testbed.Tests.Shared;
 using Testbed.Wire;
 using Testbed.Wire.Generator.Schema;
@@ -21,6 +22,9 @@ namespace Testbed.Tests.Engine.Node.Extremes;
 internal sealed class ExtremeRequests(Random random, OrdinaryValues ordinary, int maxBytes)
 {
     private readonly Dictionary<ApiKey, MessageSchema> _schemas = [];
+    private readonly Dictionary<ApiKey, ApiEntry> _served =
+        ApiTable.Rows.ToDictionary(static row => row.Api, static row => row.Entry);
+
     private readonly ExtremeValues _extremes = new(random, maxBytes);
     private readonly BufferPool _buffers = new(retainedBytesMax: 4L * maxBytes, poison: false);
 
@@ -51,7 +55,7 @@ internal sealed class ExtremeRequests(Random random, OrdinaryValues ordinary, in
     {
         var inner =
             api == ApiKey.Envelope ? Next(ordinary.Pick(OrdinaryValues.Forwarded), 2, isNewcomer) : null;
-        var (entry, schema) = (ApiCatalogue.Of(api), SchemaOf(api));
+        var (entry, schema) = (_served[api], SchemaOf(api));
         var newest = entry.HighestStableVersion;
         _api = api;
         _version = random.Next(3) == 0 ? newest : (short)random.Next(schema.Heading.Versions.Low, newest + 1);
