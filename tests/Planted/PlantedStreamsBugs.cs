@@ -18,8 +18,8 @@ internal static class PlantedStreamsBugs
         new("streams-group-lost-after-offsets", ["G6"], [
             new(
                 "engine/Node/Groups/GroupReplay.cs",
-                "StreamsRecords.GroupOf(key) is { } streams",
-                "StreamsRecords.GroupOf(key) is { } streams && table.Find(streams)?.Members is not ClassicMembers"),
+                "is { } streams",
+                "is { } streams && table.Find(streams)?.Members is not ClassicMembers"),
         ]),
 
         // A fenced member cannot join again with epoch 0 (KAFKA-19233).
@@ -27,7 +27,8 @@ internal static class PlantedStreamsBugs
             new(
                 Folder + "StreamsHeartbeats.cs",
                 "beat.IsJoining ? RefusalOfJoin",
-                "beat.IsJoining && group.HoldingOf(beat.Request.MemberId).PreviousEpoch == 0 ? RefusalOfJoin"),
+                "beat.IsJoining && group.HoldingOf(beat.Request.MemberId).PreviousEpoch == 0\n"
+                    + "? RefusalOfJoin"),
         ]),
 
         // A member gets an active task that a member of another process still runs.

@@ -97,5 +97,6 @@ internal sealed class GroupsJson(Output output)
     private static void WriteTasks(
         Utf8JsonWriter json, string name, List<StreamsGroupDescribeResponseTaskIds> tasks) =>
         json.WriteStrings(
-            name, [.. tasks.SelectMany(static it => it.Partitions, static (it, i) => $"{it.SubtopologyId}_{i}")]);
+            name,
+            [.. tasks.SelectMany(static it => it.Partitions, static (it, i) => $"{it.SubtopologyId}_{i}")]);
 }

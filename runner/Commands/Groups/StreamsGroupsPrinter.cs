@@ -17,7 +17,8 @@ internal sealed class StreamsGroupsPrinter(Output output) : IGroupsDialect
             new("TOPIC", 15, it => it.Partition.Topic),
             new("PARTITION", 10, it => it.Partition.Partition),
             new("CURRENT-OFFSET", 15, it => it.Committed?.Offset, IsDetail: true),
-            new("LEADER-EPOCH", 15, it => it.Committed?.Epoch is { Value: >= 0 } e ? e : null, IsDetail: true),
+            new("LEADER-EPOCH", 15, it => it.Committed?.Epoch is { Value: >= 0 } known ? known : null,
+                IsDetail: true),
             new("LOG-END-OFFSET", 15, it => it.End, IsDetail: true),
             new("OFFSET-LAG", 0, it => it.Lag),
         ]);
@@ -75,7 +76,8 @@ internal sealed class StreamsGroupsPrinter(Output output) : IGroupsDialect
 
     private static string Text(string role, List<StreamsGroupDescribeResponseTaskIds> tasks) =>
         (tasks.Count == 0 ? "" : $"{role}: ")
-        + string.Concat(tasks.Select(static it => $"{it.SubtopologyId}:[{string.Join(',', it.Partitions)}]; "));
+        + string.Concat(
+            tasks.Select(static it => $"{it.SubtopologyId}:[{string.Join(',', it.Partitions)}]; "));
 
     /// <summary>A column. Only --verbose prints a detail.</summary>
     private sealed record Heading<T>(string Title, int Width, Func<T, object?> Cell, bool IsDetail = false);

@@ -23,9 +23,10 @@ internal sealed class StreamsSteps(
         }
         var sources = StreamsTopics.Sources(await queries.Describe(id));
         var committed = (await queries.Committed(id)).Keys.Where(it => sources.Contains(it.Topic)).ToList();
-        return committed.Count > 0 ? committed.ConvertAll(static it => new TopicScope(it.Topic, [it.Partition]))
+        return committed.Count > 0
+                ? committed.ConvertAll(static it => new TopicScope(it.Topic, [it.Partition]))
             : sources.Count > 0 ? sources.ConvertAll(static it => new TopicScope(it, null))
-            : throw new CommandException($"group '{id}' has no source topics; name topics with --input-topic");
+            : throw new CommandException($"group '{id}' has no source topics; use --input-topic");
     }
 
     /// <summary>Returns the internal topics to delete. Throws if a named topic is not one of them.</summary>

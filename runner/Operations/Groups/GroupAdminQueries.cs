@@ -163,7 +163,9 @@ internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, C
         return [.. partitions];
     }
 
-    /// <summary>Deletes internal topics of a streams group. A topic that is already gone is no error.</summary>
+    /// <summary>
+    /// Deletes internal topics of a streams group. A topic that is already gone is no error.
+    /// </summary>
     public async Task DeleteTopics(IReadOnlyList<string> names)
     {
         var outcomes = await session.Query(admin => admin.DeleteTopics(names, timeoutMs), cancel);

@@ -33,5 +33,6 @@ internal static class StreamsTopics
     /// </summary>
     public static bool IsOwn(GroupDescription group, string topic) =>
         topic.StartsWith($"{group.Id}-", StringComparison.Ordinal)
-        && Array.Exists(["-changelog", "-repartition", "-topic"], it => topic.EndsWith(it, StringComparison.Ordinal));
+        && Array.Exists(
+            ["-changelog", "-repartition", "-topic"], it => topic.EndsWith(it, StringComparison.Ordinal));
 }

@@ -85,7 +85,8 @@ internal sealed class NodeMeters
             where one.StreamsEpoch is not null
             select Of(one.StreamsEpoch!.Value, ("group", one.Id)));
         Gauges("testbed.streams.groups", "Streams groups that this broker coordinates.", static it =>
-            it.Status.Groups.Where(static one => one.StreamsEpoch is not null).CountBy(static one => one.State)
+            it.Status.Groups.Where(static one => one.StreamsEpoch is not null)
+                .CountBy(static one => one.State)
                 .Select(static one => Of(one.Value, ("state", one.Key))));
         Gauges("testbed.groups", "Groups that this broker coordinates.", static it =>
             it.Status.Groups.CountBy(static one => one.State)

@@ -49,7 +49,8 @@ internal static class GroupPromiseRows
         PromiseRow.Oracle("G20", "An active task of a streams group has one owner.", "StreamsPromises"),
         PromiseRow.Oracle("G21", "A process never gets a second copy of a task.", "StreamsPromises"),
         PromiseRow.Oracle(
-            "G22", "A target assignment has all tasks and standbys, and is even and sticky.", "StreamsPromises"),
+            "G22", "A target assignment has all tasks and standbys, and is even and sticky.",
+            "StreamsPromises"),
         PromiseRow.Oracle(
             "G23", "A streams group is ready exactly if its topics fit its topology.", "StreamsContract"),
     ];

@@ -17,7 +17,8 @@ internal sealed class StreamsAreLogged : IGroupPromise
     public string? Judge(in GroupChange change)
     {
         StreamsGroup? logged = null;
-        foreach (var record in change.After.Records.Values.Where(it => StreamsRecords.GroupOf(it.Key) is not null))
+        var records = change.After.Records.Values;
+        foreach (var record in records.Where(it => StreamsRecords.GroupOf(it.Key) is not null))
         {
             (logged ??= new StreamsGroup(record.Group)).Apply(record.Key, record.Value);
         }
@@ -25,7 +26,7 @@ internal sealed class StreamsAreLogged : IGroupPromise
         {
             return "the log has records of two group types, which Kafka cannot load";
         }
-        var orphan = logged is null ? null : change.After.Records.Values
+        var orphan = logged is null ? null : records
             .Select(static it => (it.Key as StreamsGroupCurrentMemberAssignmentKey)?.MemberId
                 ?? (it.Key as StreamsGroupTargetAssignmentMemberKey)?.MemberId)
             .FirstOrDefault(id => id is not null && logged.Find(id) is null);

@@ -56,15 +56,18 @@ internal sealed record SampleTopology(string Group, TopologyShape Shape)
         TopologyShape.JoinWithFixed =>
             [Joined(Part(0, [Repartition, Other])), Part(1, [Source], [Repartition, Other])],
         TopologyShape.JoinOfDerived =>
-            [Part(0, [Chaff], [Repartition]), Part(1, [Source], [Other]), Joined(Part(2, [Repartition, Other]))],
+        [
+            Part(0, [Chaff], [Repartition]), Part(1, [Source], [Other]),
+            Joined(Part(2, [Repartition, Other])),
+        ],
         TopologyShape.Chain =>
             [Part(0, [Other]), Part(1, [Repartition], [Other]), Part(2, [Source], [Repartition])],
         _ => [Stateful(Part(0, [Source]), Other)],
     };
 
     /// <summary>
-    /// Returns the task count of each subtopology, or null if joined sources differ. Each internal topic needs
-    /// the count of the subtopology that lists it.
+    /// Returns the task count of each subtopology, or null if joined sources differ. Each internal topic
+    /// needs the count of the subtopology that lists it.
     /// </summary>
     public int[]? TaskCounts(Func<string, int> partitionsOf)
     {

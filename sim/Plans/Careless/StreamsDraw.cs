@@ -23,7 +23,9 @@ internal static class StreamsDraw
     public static Plan AddTo(Plan plan, Prng random)
     {
         var (topic, kinds) = (plan.Topics[0].Name, random.Below(4));
-        List<CarelessPlan> clients = kinds == 0 ? [] : [.. Members(FirstCareless, "streams", isOrderly: false)];
+        List<CarelessPlan> clients = kinds == 0
+            ? []
+            : [.. Members(FirstCareless, "streams", isOrderly: false)];
         if (kinds > 0)
         {
             clients.Add(new CarelessAdminPlan { Id = Admin, Topic = topic, Group = "streams" });

@@ -4,7 +4,9 @@ using Testbed.Node.Controller;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>A thread of a Kafka Streams application, which is a member of a streams group (KIP-1071).</summary>
+/// <summary>
+/// A thread of a Kafka Streams application, which is a member of a streams group (KIP-1071).
+/// </summary>
 internal sealed record StreamsMemberPlan : CarelessPlan, INewerGroupsPlan
 {
     /// <summary>The process id, which the threads of one process share.</summary>

@@ -33,7 +33,8 @@ internal sealed class CarelessStreamsMember(CarelessClient client, StreamsMember
     private async EngineTask<SampleTopology> PickTopology()
     {
         var any = (TopologyShape)client.Random.Below((int)TopologyShape.Uncreatable + 1);
-        return (await StreamThread.Describe(client))?.Topology?.Subtopologies is [var first, ..] && !client.Slips()
+        var group = await StreamThread.Describe(client);
+        return group?.Topology?.Subtopologies is [var first, ..] && !client.Slips()
             ? SampleTopology.Of(plan.Group, first.SubtopologyId)
             : new SampleTopology(plan.Group, client.OneOf(TopologyShape.Table, any, any));
     }
@@ -55,7 +56,8 @@ internal sealed class CarelessStreamsMember(CarelessClient client, StreamsMember
             }
             thread.Take(told);
             failedJoins += thread.Self.Epoch == 0 ? 1 : 0;
-            if (StreamThread.Has(told, StreamsStatus.IncorrectlyPartitionedTopics) || client.Slips(rarity: 20))
+            if (StreamThread.Has(told, StreamsStatus.IncorrectlyPartitionedTopics)
+                || client.Slips(rarity: 20))
             {
                 await Delete(client.OneOf(topology.Repartition, topology.Other));
             }

@@ -1,6 +1,6 @@
 using System.Linq;
 using Testbed.Foundation;
-using Testbed.Models;
+using Testbed.Models.Histories;
 using Testbed.Node.Controller;
 using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;

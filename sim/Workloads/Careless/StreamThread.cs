@@ -10,7 +10,9 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Workloads;
 
-/// <summary>One life of a member of a streams group. It sends only changed fields, as Kafka Streams does.</summary>
+/// <summary>
+/// One life of a member of a streams group. It sends only changed fields, as Kafka Streams does.
+/// </summary>
 internal sealed class StreamThread(CarelessClient client, string process, SampleTopology topology)
 {
     public const long TimeoutMs = 2_000;
@@ -28,7 +30,8 @@ internal sealed class StreamThread(CarelessClient client, string process, Sample
     /// <summary>Before each heartbeat, the thread closes a revoked task with a chance of 1 in N.</summary>
     public required int RevokesOneIn { get; init; }
 
-    public static async EngineTask<StreamsGroupDescribeResponseDescribedGroup?> Describe(CarelessClient client)
+    public static async EngineTask<StreamsGroupDescribeResponseDescribedGroup?> Describe(
+        CarelessClient client)
     {
         var request = new StreamsGroupDescribeRequest
         {
@@ -73,7 +76,8 @@ internal sealed class StreamThread(CarelessClient client, string process, Sample
     {
         var told = await client.Groups.Ask<StreamsGroupHeartbeatResponse>(
             request, version: 0, static it => it.ErrorCode);
-        if (Has(told, StreamsStatus.MissingSourceTopics) && client.Topics.Image.Topic(topology.Source) is null)
+        if (Has(told, StreamsStatus.MissingSourceTopics)
+            && client.Topics.Image.Topic(topology.Source) is null)
         {
             var topic = new NewTopic(topology.Source, SampleTopology.SourcePartitions, 1);
             await new Admin(client.Context.Cluster).CreateTopics([topic], TimeoutMs);
@@ -81,7 +85,9 @@ internal sealed class StreamThread(CarelessClient client, string process, Sample
         return told;
     }
 
-    /// <summary>Applies a response. The network loses some, also those with new tasks or a new epoch.</summary>
+    /// <summary>
+    /// Applies a response. The network loses some, also those with new tasks or a new epoch.
+    /// </summary>
     public void Take(StreamsGroupHeartbeatResponse? told)
     {
         _sendsAll = told?.ErrorCode != ErrorCode.None || (client.IsWorkTime && client.Random.Chance(1, 8));

@@ -33,7 +33,8 @@ internal sealed class StreamsSlips(CarelessClient client, SampleTopology sample)
         () => request.ShutdownApplication = true,
         () => request.EndpointInformationEpoch = -1,
         () => (request.ActiveTasks, request.StandbyTasks, request.WarmupTasks) = (
-            [StreamThread.TaskIds(sample.IdOf(client.Random.Below(3)), [client.Random.Below(5) - 1])], [], []))();
+            [StreamThread.TaskIds(sample.IdOf(client.Random.Below(3)), [client.Random.Below(5) - 1])], [],
+            []))();
 
     private void Break(StreamsGroupHeartbeatRequest request) => client.OneOf<Action>(
         () => request.MemberEpoch += client.OneOf(-1, 1),
@@ -67,7 +68,8 @@ internal sealed class StreamsSlips(CarelessClient client, SampleTopology sample)
 
     private void AddFlaw(StreamsGroupHeartbeatRequestTopology topology)
     {
-        var part = new Subtopology { SubtopologyId = SampleTopology.FlawedId, SourceTopics = [sample.Source] };
+        var part =
+            new Subtopology { SubtopologyId = SampleTopology.FlawedId, SourceTopics = [sample.Source] };
         topology.Subtopologies.Add(part);
         client.OneOf<Action>(
             part.SourceTopics.Clear,

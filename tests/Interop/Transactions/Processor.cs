@@ -52,7 +52,9 @@ internal sealed class Processor : IAsyncDisposable
     /// <summary>Waits until the program has processed the input, stops it, and checks its output.</summary>
     public async Task<ProcessorResult> Finish(IReadOnlyList<string> input)
     {
-        var expected = Kind is ProcessorKind.Streams or ProcessorKind.StreamsGroup ? WordCounts(input) : input;
+        var expected = Kind is ProcessorKind.Streams or ProcessorKind.StreamsGroup
+            ? WordCounts(input)
+            : input;
         if (_problems.Count == 0)
         {
             await _output.Reads(expected.Count);

@@ -23,13 +23,16 @@ public sealed class StreamsCommandTests(OwnCluster cluster) : IClassFixture<OwnC
                 "app             m               p               testbed         ACTIVE: 0:[0,1]; 1:[0,1];",
             ],
             (await cluster.Succeed($"{command} --describe --members")).Lines.Select(it => it.TrimEnd()));
-        Assert.Matches("1 +changelog +app-c-changelog", (await cluster.Succeed($"{command} describe --topology")).Text);
-        Assert.Matches(@"app-small +0 +- +- +0 +-\s*$", (await cluster.Succeed($"{command} describe --verbose")).Text);
+        Assert.Matches(
+            "1 +changelog +app-c-changelog", (await cluster.Succeed($"{command} describe --topology")).Text);
+        Assert.Matches(
+            @"app-small +0 +- +- +0 +-\s*$", (await cluster.Succeed($"{command} describe --verbose")).Text);
         var member = (await cluster.Json($"{command} --describe --json"))[0].GetProperty("members")[0];
         Assert.Equal("0_0 0_1 1_0 1_1", string.Join(' ', member.GetProperty("activeTasks").EnumerateArray()));
         Assert.Matches("app +Stable", (await cluster.Succeed("streams-groups --list --state stable")).Text);
 
-        Assert.NotEqual(ExitCode.Ok, (await cluster.Run($"{command} --delete --delete-all-internal-topics")).ExitCode);
+        Assert.NotEqual(
+            ExitCode.Ok, (await cluster.Run($"{command} --delete --delete-all-internal-topics")).ExitCode);
         Assert.Contains("Stable", (await cluster.Succeed($"{command} --describe --state")).Text);
     }
 
@@ -93,16 +96,23 @@ public sealed class StreamsCommandTests(OwnCluster cluster) : IClassFixture<OwnC
     {
         await cluster.Succeed($"topics --create --topic {id} --partitions 2");
         await cluster.Succeed($"topics --create --topic {id}-small --partitions 1");
-        await cluster.Succeed($"configs --alter --group {id} --add-config streams.initial.rebalance.delay.ms=0");
+        await cluster.Succeed(
+            $"configs --alter --group {id} --add-config streams.initial.rebalance.delay.ms=0");
         var between = $"{id}-r-repartition";
         var join = Join(
             id,
-            new() { SubtopologyId = "0", SourceTopics = [id, $"{id}-small"], RepartitionSinkTopics = [between] },
+            new()
+            {
+                SubtopologyId = "0",
+                SourceTopics = [id, $"{id}-small"],
+                RepartitionSinkTopics = [between],
+            },
             new()
             {
                 SubtopologyId = "1",
                 RepartitionSourceTopics = [new() { Name = between }],
-                StateChangelogTopics = [new() { Name = $"{id}-c-changelog" }, new() { Name = $"{id}-orders" }],
+                StateChangelogTopics =
+                    [new() { Name = $"{id}-c-changelog" }, new() { Name = $"{id}-orders" }],
             });
         await Deadline.Until(() => Send(join), static told => told.Status is []);
         return $"streams-groups --group {id}";
@@ -125,7 +135,8 @@ public sealed class StreamsCommandTests(OwnCluster cluster) : IClassFixture<OwnC
     {
         var port = ushort.Parse(cluster.Address.Split(':')[1], CultureInfo.InvariantCulture);
         await using var session =
-            new ClientSession(new([new NetworkAddress("127.0.0.1", port)], ClusterTarget.ReadSettings("", null)));
+            new ClientSession(
+                new([new NetworkAddress("127.0.0.1", port)], ClusterTarget.ReadSettings("", null)));
         var told = await session.Run(
             it => new CoordinatorLink(it, request.GroupId).Ask<StreamsGroupHeartbeatResponse>(
                 request, timeoutMs: 60_000, static response => (response.ErrorCode, response.ErrorMessage)),

@@ -12,7 +12,8 @@ namespace Testbed.Node.Groups;
 internal sealed class PartitionCounts
 {
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _given = new(StringComparer.Ordinal);    // source topics and fixed counts
+    private readonly HashSet<string> _given =
+        new(StringComparer.Ordinal);    // source topics and fixed counts
     private readonly SortedSet<int> _fixedCounts = [];
 
     /// <summary>A repartition topic gets one partition for each task of the first writer.</summary>
@@ -45,7 +46,9 @@ internal sealed class PartitionCounts
         ];
     }
 
-    /// <summary>The sets of topics that the application joins, and that therefore need equal counts.</summary>
+    /// <summary>
+    /// The sets of topics that the application joins, and that therefore need equal counts.
+    /// </summary>
     public List<List<string>> CopartitionGroups { get; }
 
     /// <summary>Returns 0 for a topic to which no path leads.</summary>
@@ -54,7 +57,8 @@ internal sealed class PartitionCounts
     public int TasksOf(Subtopology subtopology) => StreamsTopology.InputsOf(subtopology).Max(Of);
 
     /// <summary>
-    /// Adapts derived counts to the topics with which they are joined. If all joined counts are derived, Kafka
+    /// Adapts derived counts to the topics with which they are joined. If all joined counts are derived,
+    /// Kafka
     /// prefers a fixed count from elsewhere in the topology to the largest of them.
     /// </summary>
     public void Copartition()

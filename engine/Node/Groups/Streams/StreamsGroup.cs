@@ -13,7 +13,9 @@ namespace Testbed.Node.Groups;
 /// </summary>
 internal sealed class StreamsGroup(string id)
 {
-    /// <summary>Epoch 0 means a join, so a member that waits for the first assignment is in epoch 1.</summary>
+    /// <summary>
+    /// Epoch 0 means a join, so a member that waits for the first assignment is in epoch 1.
+    /// </summary>
     private const int FirstEpoch = 1;
 
     private readonly SortedDictionary<string, StreamsMember> _members = new(StringComparer.Ordinal);

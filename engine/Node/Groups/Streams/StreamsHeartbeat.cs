@@ -12,7 +12,9 @@ internal sealed record StreamsHeartbeat(
     public bool IsJoining => Request.MemberEpoch == HeartbeatCommand.Joins;
 
     /// <summary>A member sends its topology only when it joins.</summary>
-    public StreamsTopology? Topology { get; } = Request.Topology is { } sent ? StreamsTopology.Of(sent) : null;
+    public StreamsTopology? Topology { get; } = Request.Topology is { } sent
+        ? StreamsTopology.Of(sent)
+        : null;
 
     /// <summary>The tasks that the member reports as owned; null if they have not changed.</summary>
     public SortedSet<StreamsTask>? Owned => field ??=

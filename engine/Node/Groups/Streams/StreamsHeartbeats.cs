@@ -120,7 +120,8 @@ internal sealed class StreamsHeartbeats(
         };
         // A member that reports other tasks may have missed the response with its assignment.
         var tasks = holding.Assigned.Keys.ToList();
-        if (beat.IsJoining || !tasks.SequenceEqual(before.Assigned.Keys) || beat.Owned?.SetEquals(tasks) == false)
+        if (beat.IsJoining || !tasks.SequenceEqual(before.Assigned.Keys)
+            || beat.Owned?.SetEquals(tasks) == false)
         {
             response.ActiveTasks = StreamsTask.Lists(tasks, isStandby: false, TaskIds);
             response.StandbyTasks = StreamsTask.Lists(tasks, isStandby: true, TaskIds);

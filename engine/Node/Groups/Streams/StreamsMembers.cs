@@ -43,7 +43,9 @@ internal sealed class StreamsMembers : IHeartbeatMembers
 
     public bool IsVoid => Group.IsVoid;
 
-    /// <summary>The last target assignment of an empty group was computed when its last member left.</summary>
+    /// <summary>
+    /// The last target assignment of an empty group was computed when its last member left.
+    /// </summary>
     public long EmptySinceMs => Group.AssignedMs;
 
     public Instant NextDeadline => Instant.Min(_progress.NextDeadline, _targets.Due);

@@ -78,7 +78,8 @@ internal static class StreamsRecords
                 StandbyTasks = StreamsTask.Lists(tasks, isStandby: true, Create),
             });
 
-        static TargetTasks Create(string id, List<int> some) => new() { SubtopologyId = id, Partitions = some };
+        static TargetTasks Create(string id, List<int> some) =>
+            new() { SubtopologyId = id, Partitions = some };
     }
 
     public static GroupRecord Holding(string group, string memberId, Holding<StreamsTask> holding) => new(
@@ -130,7 +131,9 @@ internal static class StreamsRecords
 
     public static ImmutableSortedSet<StreamsTask>? Read(StreamsGroupTargetAssignmentMemberValue? value)
     {
-        return value is null ? null : [.. Tasks(value.ActiveTasks, false), .. Tasks(value.StandbyTasks, true)];
+        return value is null
+            ? null
+            : [.. Tasks(value.ActiveTasks, false), .. Tasks(value.StandbyTasks, true)];
 
         static IEnumerable<StreamsTask> Tasks(List<TargetTasks> lists, bool isStandby) =>
             lists.SelectMany(it => StreamsTask.Of(it.SubtopologyId, it.Partitions, isStandby));
@@ -162,6 +165,7 @@ internal static class StreamsRecords
 
         IEnumerable<KeyValuePair<StreamsTask, int>> Tasks(HeldTasks list, bool isStandby) =>
             StreamsTask.Of(list.SubtopologyId, list.Partitions, isStandby).Select((task, i) =>
-                KeyValuePair.Create(task, i < list.AssignmentEpochs?.Count ? list.AssignmentEpochs[i] : epoch));
+                KeyValuePair.Create(
+                    task, i < list.AssignmentEpochs?.Count ? list.AssignmentEpochs[i] : epoch));
     }
 }

@@ -43,11 +43,13 @@ internal sealed class TopologyLayout
         var missing = Topology.Subtopologies.SelectMany(static it => it.SourceTopics).Distinct()
             .Where(name => topics.Find(name) is null)
             .ToList();
-        return missing.Count > 0
-                ? (StreamsStatus.MissingSourceTopics, $"Create the source topics {string.Join(", ", missing)}")
-            // Kafka may have stored an invalid topology while a source topic was missing.
-            : TopologyRules.Problem(Topology) is { } problem ? Mispartitioned(problem)
-            : null;
+        if (missing.Count > 0)
+        {
+            var names = string.Join(", ", missing);
+            return (StreamsStatus.MissingSourceTopics, $"Source topics are missing; create {names}");
+        }
+        // Kafka may have stored an invalid topology while a source topic was missing.
+        return TopologyRules.Problem(Topology) is { } problem ? Mispartitioned(problem) : null;
     }
 
     private (StreamsStatus, string)? Derive(IGroupTopics topics)

@@ -6,6 +6,7 @@ using Testbed.Node.Coordinators;
 using Testbed.Node.Groups;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
+using Described = Testbed.Wire.Messages.ConsumerGroupDescribeResponseDescribedGroup;
 
 namespace Testbed.Node.Requests.Groups;
 
@@ -21,14 +22,13 @@ internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordi
 
     protected override void Handle(
         Exchange exchange, ConsumerGroupDescribeRequest request, DeferredResponse later) =>
-        new GroupDescriptions<ConsumerGroupDescribeResponseDescribedGroup>(coordinator, exchange.Access, Failed)
-            .Collect(
-                request.GroupIds,
-                ConsumerSettings.Obstacle(node),
-                (id, members) => Describe(id, members, exchange.Access, request.IncludeAuthorizedOperations),
-                groups => later.Respond(new ConsumerGroupDescribeResponse { Groups = groups }));
+        new GroupDescriptions<Described>(coordinator, exchange.Access, Failed).Collect(
+            request.GroupIds,
+            ConsumerSettings.Obstacle(node),
+            (id, members) => Describe(id, members, exchange.Access, request.IncludeAuthorizedOperations),
+            groups => later.Respond(new ConsumerGroupDescribeResponse { Groups = groups }));
 
-    private ConsumerGroupDescribeResponseDescribedGroup Describe(
+    private Described Describe(
         string id, IGroupMembers? found, RequestAccess access, bool withOperations)
     {
         if (found is not ConsumerMembers members)
@@ -43,7 +43,7 @@ internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordi
         {
             return Failed(id, ErrorCode.TopicAuthorizationFailed, "the user may not describe all its topics");
         }
-        return new ConsumerGroupDescribeResponseDescribedGroup
+        return new Described
         {
             GroupId = id,
             GroupState = members.StateName,
@@ -57,7 +57,7 @@ internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordi
         };
     }
 
-    private static ConsumerGroupDescribeResponseDescribedGroup Failed(
+    private static Described Failed(
         string id, ErrorCode error, string? message) => new()
     {
         GroupId = id,

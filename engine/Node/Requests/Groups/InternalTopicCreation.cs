@@ -43,7 +43,9 @@ internal sealed class InternalTopicCreation(ControllerLink controller)
         return group.CreationFailure;
     }
 
-    /// <summary>Each topic has its own request, because the controller limits a request's partitions.</summary>
+    /// <summary>
+    /// Each topic has its own request, because the controller limits a request's partitions.
+    /// </summary>
     private async EngineTask Create(
         StreamsMembers group, List<CreateTopicsRequestCreatableTopic> topics, RequestAccess access)
     {

@@ -72,13 +72,16 @@ internal sealed class StreamsGroupDescribeHandler(NodeContext node, GroupCoordin
         StreamsGroupDescribeResponseTopicInfo Topic(StreamsGroupTopologyValueTopicInfo it) => new()
         {
             Name = it.Name,
-            Partitions = layout.Obstacle is null ? node.Image.Topic(it.Name)!.Partitions.Count : it.Partitions,
+            Partitions = layout.Obstacle is null
+                ? node.Image.Topic(it.Name)!.Partitions.Count
+                : it.Partitions,
             ReplicationFactor = it.ReplicationFactor,
             TopicConfigs = it.TopicConfigs.ConvertAll(static config => Pair((config.Key, config.Value))),
         };
     }
 
-    private static StreamsGroupDescribeResponseMember Describe(StreamsGroup group, StreamsMember member) => new()
+    private static StreamsGroupDescribeResponseMember Describe(
+        StreamsGroup group, StreamsMember member) => new()
     {
         MemberId = member.Id,
         MemberEpoch = group.HoldingOf(member.Id).Epoch,

@@ -14,7 +14,8 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 internal sealed class StreamsContract(string id, CoordinatorTerm term)
 {
-    private readonly Dictionary<string, (Instant Session, Instant Revocation)> _ends = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (Instant Session, Instant Revocation)> _ends =
+        new(StringComparer.Ordinal);
     private Instant _delayEnd;
 
     /// <summary>Null while the group id is unused, or belongs to a group of another type.</summary>
@@ -86,7 +87,8 @@ internal sealed class StreamsContract(string id, CoordinatorTerm term)
         }
         if (AssignmentDue <= term.Now)
         {
-            var members = State.Members.ConvertAll(it => it with { Target = live.Find(it.Profile.Id)?.Target ?? [] });
+            var members = State.Members.ConvertAll(
+                it => it with { Target = live.Find(it.Profile.Id)?.Target ?? [] });
             if (members.Count > 0)
             {
                 StreamsPromises.CheckTargets(term, world, State.Members, members);
@@ -95,7 +97,9 @@ internal sealed class StreamsContract(string id, CoordinatorTerm term)
         }
     }
 
-    /// <summary>A member keeps its epoch and gets nothing new until it has closed its revoked tasks.</summary>
+    /// <summary>
+    /// A member keeps its epoch and gets nothing new until it has closed its revoked tasks.
+    /// </summary>
     private Holding<StreamsTask> Reconciled(ThreadSnapshot member, List<StreamsTask>? owned)
     {
         var (had, epoch) = (member.Holding, State!.AssignmentEpoch);
@@ -125,7 +129,8 @@ internal sealed class StreamsContract(string id, CoordinatorTerm term)
                 term.Mark("standby-promoted");
             }
         }
-        return new(epoch, epoch == had.Epoch ? had.PreviousEpoch : had.Epoch, state, staying, pending.Clear());
+        return new(
+            epoch, epoch == had.Epoch ? had.PreviousEpoch : had.Epoch, state, staying, pending.Clear());
 
         bool MayRun(IEnumerable<StreamsTask> tasks) => (owned?.Intersect(tasks) ?? tasks).Any();
     }
@@ -137,7 +142,9 @@ internal sealed class StreamsContract(string id, CoordinatorTerm term)
         ClientHost = reply.Host,
         ProcessId = sent.ProcessId ?? old.ProcessId,
         RackId = sent.RackId ?? old.RackId,
-        Endpoint = sent.UserEndpoint is null ? old.Endpoint : (sent.UserEndpoint.Host, sent.UserEndpoint.Port),
+        Endpoint = sent.UserEndpoint is null
+            ? old.Endpoint
+            : (sent.UserEndpoint.Host, sent.UserEndpoint.Port),
         Tags = sent.ClientTags is null ? old.Tags : [.. sent.ClientTags.Select(it => (it.Key, it.Value))],
         TopologyEpoch = sent.MemberEpoch == 0 ? sent.Topology!.Epoch : old.TopologyEpoch,
         RebalanceTimeoutMs = sent.RebalanceTimeoutMs == -1 ? old.RebalanceTimeoutMs : sent.RebalanceTimeoutMs,

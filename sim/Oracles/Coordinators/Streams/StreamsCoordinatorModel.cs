@@ -71,7 +71,8 @@ internal sealed class StreamsCoordinatorModel(SimShard shard, IReadOnlyList<stri
         StreamsGroupHeartbeatRequest it => [GroupCall.Write<StreamsGroupHeartbeatResponse>(
             it.GroupId, static told => told.ErrorCode, static (_, _) => { })],
         StreamsGroupDescribeRequest it => GroupCall.Each(it.GroupIds, static (id, at) =>
-            GroupCall.Read<StreamsGroupDescribeResponse>(id, told => told.Groups[at].ErrorCode, (_, _) => { })),
+            GroupCall.Read<StreamsGroupDescribeResponse>(
+                id, told => told.Groups[at].ErrorCode, (_, _) => { })),
         _ => GroupCall.Of(request, version),
     };
 

@@ -55,11 +55,14 @@ internal static class StreamsPromises
         term.Same(
             Balance, "the number of active tasks that stay",
             had.Sum(it => int.Min(it, share)) + int.Min(spare, had.Count(it => it > share)),
-            before.Zip(after).Sum(it => it.First.Target.Intersect(it.Second.Target).Count(world.Tasks.Contains)));
+            before.Zip(after)
+                .Sum(it => it.First.Target.Intersect(it.Second.Target).Count(world.Tasks.Contains)));
         CheckStateIsUsed(term, before, after);
     }
 
-    /// <summary>A copy is rebuilt from its changelog only if the processes with its state have no room.</summary>
+    /// <summary>
+    /// A copy is rebuilt from its changelog only if the processes with its state have no room.
+    /// </summary>
     private static void CheckStateIsUsed(
         CoordinatorTerm term, IList<ThreadSnapshot> before, IList<ThreadSnapshot> after)
     {
@@ -72,13 +75,15 @@ internal static class StreamsPromises
             var passedOver = after.FirstOrDefault(other => HasCopy(before, other, task) && (task.IsStandby
                 ? !HasCopy(after, other, task) && other.Target.Count - ColdCount(other, task) < share
                 : ColdCount(other, task) > 0));
-            term.Require(Balance, passedOver is null, $"{passedOver?.Profile.Id} has state and room for {task}");
+            term.Require(
+                Balance, passedOver is null, $"{passedOver?.Profile.Id} has state and room for {task}");
         }
 
         int ColdCount(ThreadSnapshot member, StreamsTask like) =>
             cold.Count(it => ReferenceEquals(it.member, member) && it.task.IsStandby == like.IsStandby);
     }
 
-    private static bool HasCopy(IList<ThreadSnapshot> all, ThreadSnapshot member, StreamsTask task) => all.Any(
-        it => it.Profile.ProcessId == member.Profile.ProcessId && it.Target.Overlaps([task.Active, task.Standby]));
+    private static bool HasCopy(IList<ThreadSnapshot> all, ThreadSnapshot member, StreamsTask task) =>
+        all.Any(it => it.Profile.ProcessId == member.Profile.ProcessId
+            && it.Target.Overlaps([task.Active, task.Standby]));
 }

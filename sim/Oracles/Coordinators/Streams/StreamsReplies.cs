@@ -30,7 +30,8 @@ internal sealed class StreamsReplies(StreamsContract group, CoordinatorTerm term
         var (state, world) = (group.State!, group.World);
         if (state.Find(request.MemberId) is not { } member)
         {
-            return told => term.Same(Promise, "the member", (request.MemberId, -1), (told.MemberId, told.MemberEpoch));
+            return told =>
+                term.Same(Promise, "the member", (request.MemberId, -1), (told.MemberId, told.MemberEpoch));
         }
         var head = (request.MemberId, member.Holding.Epoch, (int)world.Bounded("heartbeat.interval.ms"));
         var tasks = member.Holding.Assigned.Keys.ToList();
@@ -46,12 +47,14 @@ internal sealed class StreamsReplies(StreamsContract group, CoordinatorTerm term
         var endpoints = EndpointsOf(state, world);
         return told =>
         {
-            term.Same(Promise, "the member", head, (told.MemberId, told.MemberEpoch, told.HeartbeatIntervalMs));
+            term.Same(
+                Promise, "the member", head, (told.MemberId, told.MemberEpoch, told.HeartbeatIntervalMs));
             term.Same(Promise, "leaving out the tasks", knowsTasks, TasksOf(told) is null);
             term.SameItems(Promise, "the tasks", tasks, TasksOf(told) ?? tasks);
             term.SameItems(
                 Promise, "the statuses",
-                statuses.OfType<StreamsStatus>(), told.Status!.Select(static it => (StreamsStatus)it.StatusCode));
+                statuses.OfType<StreamsStatus>(),
+                told.Status!.Select(static it => (StreamsStatus)it.StatusCode));
             CheckEndpoints(endpoints, request.EndpointInformationEpoch, told);
         };
     }
@@ -64,13 +67,14 @@ internal sealed class StreamsReplies(StreamsContract group, CoordinatorTerm term
             [] => "Empty",
             _ when world.Obstacle is not null => "NotReady",
             _ when state.AssignmentEpoch < state.Epoch => "Assigning",
-            var all when all.TrueForAll(it => it.Holding.Epoch == state.Epoch && it.Target.SetEquals(it.Held)) =>
-                "Stable",
+            var all when all.TrueForAll(it => it.Holding.Epoch == state.Epoch
+                && it.Holding.State == MemberState.Stable) => "Stable",
             _ => "Reconciling",
         };
         var parts = world.Parts.ConvertAll(part => Words(
             part.SubtopologyId, Words(part.SourceTopics), Words(part.RepartitionSinkTopics),
-            Words(part.RepartitionSourceTopics.Select(Topic)), Words(part.StateChangelogTopics.Select(Topic))));
+            Words(part.RepartitionSourceTopics.Select(Topic)),
+            Words(part.StateChangelogTopics.Select(Topic))));
         var members = state.Members.Select(static it => Words(
             ThreadSnapshot.TextOf(it.Profile with { RebalanceTimeoutMs = 0 }), $"{it.Holding.Epoch}",
             Words(it.Holding.Assigned.Keys), Words<StreamsTask>(it.Target)));
@@ -88,16 +92,19 @@ internal sealed class StreamsReplies(StreamsContract group, CoordinatorTerm term
             + $"{it.ReplicationFactor} {Words(it.TopicConfigs.Select(static one => (one.Key, one.Value)))}";
     }
 
-    /// <summary>A member keeps its endpoints while their epoch stays, so an epoch must have one meaning.</summary>
+    /// <summary>
+    /// A member keeps its endpoints while their epoch stays, so an epoch must have one meaning.
+    /// </summary>
     private void CheckEndpoints(string expected, int knownEpoch, StreamsGroupHeartbeatResponse told)
     {
         var (epoch, sent) = (told.EndpointInformationEpoch, told.PartitionsByUserEndpoint);
         _endpoints.TryAdd(epoch, expected);
         term.Same(Promise, $"the endpoints of epoch {epoch}", expected, _endpoints[epoch]);
-        term.Same(Promise, "the endpoints", epoch == knownEpoch ? null : expected, sent is null ? null : string.Concat(
+        var found = sent is null ? null : string.Concat(
             from it in sent
             let copies = Tasks(it.ActivePartitions, it.StandbyPartitions, one => (one.Topic, one.Partitions))
-            select $"{(it.UserEndpoint.Host, it.UserEndpoint.Port)} {Words(copies)}"));
+            select $"{(it.UserEndpoint.Host, it.UserEndpoint.Port)} {Words(copies)}");
+        term.Same(Promise, "the endpoints", epoch == knownEpoch ? null : expected, found);
     }
 
     private static string EndpointsOf(StreamsSnapshot state, StreamsWorld world) => string.Concat(

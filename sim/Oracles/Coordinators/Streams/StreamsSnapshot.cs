@@ -24,7 +24,8 @@ internal sealed record StreamsSnapshot(
 
     public static StreamsSnapshot? Of(StreamsGroup? group) => group is null or { IsVoid: true } ? null : new(
         group.Epoch, group.Inputs, group.AssignmentEpoch, group.AssignedMs, group.Topology?.Value,
-        [.. group.Members.Select(it => new ThreadSnapshot(it, group.HoldingOf(it.Id), group.TargetOf(it.Id)))]);
+        [.. group.Members.Select(
+            it => new ThreadSnapshot(it, group.HoldingOf(it.Id), group.TargetOf(it.Id)))]);
 
     /// <summary>Recognises an unchanged group faster than <see cref="Text"/> does.</summary>
     public bool SharesPartsWith(StreamsSnapshot other) =>

@@ -55,7 +55,8 @@ internal sealed class StreamsWorld
 
     /// <summary>Returns the group's override of a setting, or else the broker's value.</summary>
     public long Own(string name) =>
-        _term.Image.Configs(new(ConfigResourceType.Group, _group)).TryGetValue($"streams.{name}", out var text)
+        _term.Image.Configs(new(ConfigResourceType.Group, _group))
+            .TryGetValue($"streams.{name}", out var text)
             ? long.Parse(text, CultureInfo.InvariantCulture)
             : _term.Setting($"group.streams.{name}");
 
@@ -71,5 +72,6 @@ internal sealed class StreamsWorld
     /// <summary>Returns the input topics of one subtopology, or of all for null.</summary>
     public IEnumerable<string> InputsOf(string? subtopology) => Parts
         .Where(it => it.SubtopologyId == (subtopology ?? it.SubtopologyId))
-        .SelectMany(static it => it.RepartitionSourceTopics.Select(topic => topic.Name).Concat(it.SourceTopics));
+        .SelectMany(
+            static it => it.RepartitionSourceTopics.Select(topic => topic.Name).Concat(it.SourceTopics));
 }

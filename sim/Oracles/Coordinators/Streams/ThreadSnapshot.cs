@@ -17,7 +17,8 @@ internal sealed record ThreadSnapshot(
         + $"is to have [{string.Join(", ", Target)}]";
 
     public static string TextOf(StreamsMember it) => $"{it.Id} ({it.ProcessId} {it.Endpoint} {it.RackId} "
-        + $"{it.ClientId} {it.ClientHost} {it.RebalanceTimeoutMs} {it.TopologyEpoch} {string.Concat(it.Tags)})";
+        + $"{it.ClientId} {it.ClientHost} {it.RebalanceTimeoutMs} {it.TopologyEpoch} "
+        + $"{string.Concat(it.Tags)})";
 
     /// <summary>Only active tasks have an assignment epoch.</summary>
     private static string TextOf(ImmutableSortedDictionary<StreamsTask, int> tasks) =>

@@ -23,7 +23,8 @@ public sealed class StreamsGroupTests
     {
         Settle(partitions: 1, "a");
 
-        Assert.Equal([19, 23, 17, 22, 21, 20, 22], _bench.Records.Select(static it => (int)it.Key.RecordType));
+        Assert.Equal(
+            [19, 23, 17, 22, 21, 20, 22], _bench.Records.Select(static it => (int)it.Key.RecordType));
         var metadata = (StreamsGroupMetadataValue)_bench.Records[2].Value!;
         var config = metadata.LastAssignmentConfigs!.Single();
         Assert.Equal(
@@ -59,7 +60,8 @@ public sealed class StreamsGroupTests
 
         Assert.Equal(1, loaded.Offsets.Count);
         Assert.Equal(
-            StreamsSnapshot.Of(Members.Group)!.Text, StreamsSnapshot.Of(((StreamsMembers)loaded.Members).Group)!.Text);
+            StreamsSnapshot.Of(Members.Group)!.Text,
+            StreamsSnapshot.Of(((StreamsMembers)loaded.Members).Group)!.Text);
     }
 
     [Fact]
@@ -78,7 +80,8 @@ public sealed class StreamsGroupTests
     public void An_invalid_topology_that_Kafka_has_stored_is_reported()
     {
         Settle(partitions: 1, "a");
-        var stored = new StreamsGroupTopologyValue { Epoch = 1, Subtopologies = [new() { SubtopologyId = "0" }] };
+        var stored =
+            new StreamsGroupTopologyValue { Epoch = 1, Subtopologies = [new() { SubtopologyId = "0" }] };
 
         _bench.Groups.Replay.Add(new StreamsGroupTopologyKey { GroupId = Id }, stored);
 

@@ -25,7 +25,8 @@ public sealed class StreamsAccessTests
     [Theory]
     [InlineData(AclResource.Topic, "app-changelog")]
     [InlineData(AclResource.Cluster, Acl.ClusterName)]
-    public void Internal_topics_are_created_only_for_a_member_who_may_create_them(AclResource type, string name)
+    public void Internal_topics_are_created_only_for_a_member_who_may_create_them(
+        AclResource type, string name)
     {
         var probe = new PermissionProbe(_node);
         probe.Prepare([Group, Source]);
@@ -47,8 +48,8 @@ public sealed class StreamsAccessTests
     [Fact]
     public void The_feature_level_turns_streams_groups_off_and_on()
     {
-        new PermissionProbe(_node).Prepare(
-            [Group, Source, Changelog, new(AclResource.Cluster, Acl.ClusterName, "User:guest", AclOperation.All)]);
+        var cluster = new Acl(AclResource.Cluster, Acl.ClusterName, "User:guest", AclOperation.All);
+        new PermissionProbe(_node).Prepare([Group, Source, Changelog, cluster]);
 
         SetLevel(0, upgradeType: 2);
         Assert.Contains("streams.version=1", JoinTwice().ErrorMessage);
