@@ -18,6 +18,7 @@ internal sealed class TopicsAreAsked(World world, Disturbances disturbances)
     private const long LimitMs = 2_000;
 
     private readonly HashSet<(string? Name, int Partitions, int Replicas)> _allowed = [];
+    private readonly HashSet<(string Name, int Replicas)> _internal = [];    // of streams topologies
     private readonly Dictionary<string, Instant> _triedAt = [];
     private readonly Queue<(string Topic, ServedCall Call)> _due = [];
 
@@ -30,6 +31,12 @@ internal sealed class TopicsAreAsked(World world, Disturbances disturbances)
         else if (call.Request is MetadataRequest { Topics: { } topics } && MayCreate(call))
         {
             _allowed.UnionWith(topics.Select(static topic => (topic.Name, -1, -1)));
+        }
+        else if (call.Request is StreamsGroupHeartbeatRequest { Topology: { } topology })
+        {
+            _internal.UnionWith(topology.Subtopologies
+                .SelectMany(static it => it.RepartitionSourceTopics.Concat(it.StateChangelogTopics))
+                .Select(static it => (it.Name, it.ReplicationFactor == 0 ? -1 : (int)it.ReplicationFactor)));
         }
     }
 
@@ -51,7 +58,8 @@ internal sealed class TopicsAreAsked(World world, Disturbances disturbances)
         foreach (var topic in request.Topics)
         {
             _triedAt[topic.Name] = world.Now;
-            if (!_allowed.Contains(ShapeOf(topic)))
+            if (!_allowed.Contains(ShapeOf(topic))
+                && !_internal.Contains((topic.Name, topic.ReplicationFactor)))
             {
                 var words = $"no client has asked to create {topic.Name} with these partitions and replicas";
                 world.Fail(new BrokenPromise(PromiseId, words), node);

@@ -54,7 +54,7 @@ internal sealed class TopologyLayout
 
     private (StreamsStatus, string)? Derive(IGroupTopics topics)
     {
-        var counts = new PartitionCounts(Topology, name => topics.Find(name)!.Partitions);
+        var counts = new DerivedCounts(Topology, name => topics.Find(name)!.Partitions);
         counts.Copartition();
         if (counts.CopartitionGroups.Find(it => it.DistinctBy(counts.Of).Count() > 1) is { } joined)
         {
@@ -88,7 +88,7 @@ internal sealed class TopologyLayout
     }
 
     /// <summary>A changelog needs one partition for each task that writes it.</summary>
-    private List<(InternalTopic Topic, int Partitions)> InternalTopics(PartitionCounts counts)
+    private List<(InternalTopic Topic, int Partitions)> InternalTopics(DerivedCounts counts)
     {
         var needed = new List<(InternalTopic Topic, int Partitions)>();
         foreach (var it in Topology.Subtopologies)

@@ -31,7 +31,7 @@ internal static class TopologyRules
         {
             return $"subtopology '{flawed.SubtopologyId}' {Problem(flawed)}";
         }
-        var counts = new PartitionCounts(topology, sourceCount: static _ => 1);
+        var counts = new DerivedCounts(topology, sourceCount: static _ => 1);
         return all.SelectMany(StreamsTopology.InputsOf).FirstOrDefault(it => counts.Of(it) == 0) is { } topic
             ? $"no path leads from a source topic to the repartition topic '{topic}', so its partition "
                 + "count is unknown"

@@ -95,7 +95,7 @@ internal sealed class StreamsModel
                     told => check(told.Groups.Find(it => it.GroupId == _id)!));
                 break;
             case OffsetCommitRequest commit:
-                reply.Expect(_offsets.Commit(commit, reply.Version));
+                _offsets.Commit(commit, reply);
                 break;
             case OffsetFetchRequest fetch:
                 reply.Expect(_offsets.Fetch(fetch.Groups.Find(it => it.GroupId == _id)));
@@ -103,9 +103,12 @@ internal sealed class StreamsModel
             case OffsetDeleteRequest delete:
                 reply.ExpectCommitted(_offsets.Delete(delete));
                 break;
+            case DeleteGroupsRequest when isEmpty:
+                reply.ExpectCommitted(ErrorCode.None);
+                _group.State = null;
+                break;
             case DeleteGroupsRequest:
-                reply.Expect(isEmpty ? ErrorCode.None : ErrorCode.NonEmptyGroup);
-                _group.State = isEmpty ? null : _group.State;
+                reply.Expect(ErrorCode.NonEmptyGroup);
                 break;
             case HeartbeatRequest or SyncGroupRequest:
                 reply.Expect(ErrorCode.UnknownMemberId);

@@ -13,26 +13,20 @@ internal sealed class StreamsOffsetContract(StreamsContract group, CoordinatorTe
 {
     private const short FirstVersionWithEpochs = 9;
 
-    public ErrorCode Commit(OffsetCommitRequest request, short version)
+    public void Commit(OffsetCommitRequest request, ExpectedReply reply)
     {
-        var epoch = request.GenerationIdOrMemberEpoch;
-        if (group.State!.Find(request.MemberId) is not { Holding: var holding })
-        {
-            return epoch < 0 && group.State.Members is [] ? ErrorCode.None : ErrorCode.UnknownMemberId;
-        }
-        var offsets = new OffsetCommits(term, isById: version >= 10);
+        var offsets = new OffsetCommits(term, isById: reply.Version >= 10);
         request.Topics.ForEach(topic => topic.Partitions.ForEach(it => offsets.Add(
             topic.Name, it.PartitionIndex, new(0, 0, it.CommittedMetadata ?? "", 0, topic.TopicId))));
-        var world = group.World;
-        var owned =
-            from task in holding.Assigned.Concat(holding.Revoking)
-            where !task.Key.IsStandby && task.Value <= epoch
-            from topic in world.InputsOf(task.Key.Subtopology)
-            select new TopicPartition(topic, task.Key.Partition);
-        return version < FirstVersionWithEpochs ? ErrorCode.UnsupportedVersion
-            : epoch > holding.Epoch || (epoch < holding.Epoch && offsets.Valid.Keys.Except(owned).Any())
-                ? ErrorCode.StaleMemberEpoch
-            : ErrorCode.None;
+        var error = Admit(request, reply.Version, offsets);
+        if (error == ErrorCode.None && offsets.Valid.Count > 0)
+        {
+            reply.ExpectCommitted(error);
+        }
+        else
+        {
+            reply.Expect(error);
+        }
     }
 
     public ErrorCode Fetch(OffsetFetchRequestGroup? asked) =>
@@ -64,6 +58,25 @@ internal sealed class StreamsOffsetContract(StreamsContract group, CoordinatorTe
             : Math.Max(emptyMs, it.Value.CommittedMs) > oldestMs));
         term.SameItems(ModelGroup.Timing, "the offsets", kept, live?.Offsets.All ?? []);
         group.State = kept is [] && state.Members is [] ? null : state;
+    }
+
+    private ErrorCode Admit(OffsetCommitRequest request, short version, OffsetCommits offsets)
+    {
+        var epoch = request.GenerationIdOrMemberEpoch;
+        if (group.State!.Find(request.MemberId) is not { Holding: var holding })
+        {
+            return epoch < 0 && group.State.Members is [] ? ErrorCode.None : ErrorCode.UnknownMemberId;
+        }
+        var world = group.World;
+        var owned =
+            from task in holding.Assigned.Concat(holding.Revoking)
+            where !task.Key.IsStandby && task.Value <= epoch
+            from topic in world.InputsOf(task.Key.Subtopology)
+            select new TopicPartition(topic, task.Key.Partition);
+        return version < FirstVersionWithEpochs ? ErrorCode.UnsupportedVersion
+            : epoch > holding.Epoch || (epoch < holding.Epoch && offsets.Valid.Keys.Except(owned).Any())
+                ? ErrorCode.StaleMemberEpoch
+            : ErrorCode.None;
     }
 
     private bool IsRead(string topic, StreamsWorld world) =>

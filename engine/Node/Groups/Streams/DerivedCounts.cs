@@ -9,15 +9,14 @@ namespace Testbed.Node.Groups;
 /// Derives the partition counts of a topology's repartition topics from those of its source topics. The
 /// counts must equal Kafka's, because Kafka may have created the topics.
 /// </summary>
-internal sealed class PartitionCounts
+internal sealed class DerivedCounts
 {
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _given =
-        new(StringComparer.Ordinal);    // source topics and fixed counts
+    private readonly HashSet<string> _given = new(StringComparer.Ordinal);    // sources and fixed counts
     private readonly SortedSet<int> _fixedCounts = [];
 
     /// <summary>A repartition topic gets one partition for each task of the first writer.</summary>
-    public PartitionCounts(StreamsTopology topology, Func<string, int> sourceCount)
+    public DerivedCounts(StreamsTopology topology, Func<string, int> sourceCount)
     {
         var all = topology.Subtopologies;
         foreach (var topic in all.SelectMany(static it => it.RepartitionSourceTopics))
@@ -58,8 +57,7 @@ internal sealed class PartitionCounts
 
     /// <summary>
     /// Adapts derived counts to the topics with which they are joined. If all joined counts are derived,
-    /// Kafka
-    /// prefers a fixed count from elsewhere in the topology to the largest of them.
+    /// Kafka prefers a fixed count from elsewhere in the topology to the largest of them.
     /// </summary>
     public void Copartition()
     {
