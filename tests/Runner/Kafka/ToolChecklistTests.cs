@@ -35,6 +35,17 @@ public sealed class ToolChecklistTests
           --delete-offsets --describe --dry-run --execute --export --from-file --group --list --members
           --offsets --reset-offsets --shift-by --state --timeout --to-current --to-datetime --to-earliest
           --to-latest --to-offset --topic --type --validate-regex --verbose;
+        share-groups: --all-groups --all-topics --bootstrap-server --command-config --delete --delete-offsets
+          --describe --dry-run --execute --group --list --members --offsets --reset-offsets --state --timeout
+          --to-datetime --to-earliest --to-latest --topic --verbose;
+        share-consume: --bootstrap-server --command-config --command-property --consumer-config
+          --consumer-property !--enable-systest-events --formatter --formatter-config --formatter-property
+          --group --key-deserializer --max-messages --property --reject --reject-message-on-error --release
+          --timeout-ms --topic --value-deserializer;
+        perf share-consume: --bootstrap-server --command-config --command-property --consumer.config
+          !--date-format --fetch-size --group --hide-header --messages --num-records !--print-metrics
+          !--reporting-interval --show-consumer-stats !--show-detailed-stats !--socket-buffer-size --threads
+          --timeout --topic;
         list-groups: --command-config --consumer --group-type --list --protocol --share --streams;
         streams-groups: --all-groups --all-input-topics --bootstrap-server --by-duration --command-config
           --delete --delete-all-internal-topics --delete-internal-topic --delete-offsets --describe --dry-run
