@@ -15,10 +15,12 @@ internal sealed class QueueSpecification(int records, int leaders, int limit, Qu
 {
     private const int Members = 2;
 
-    public QueueState Start { get; } = new(new(0, [.. new QueueRecord[records]]), [], [.. new QueueFate[records]]);
+    public QueueState Start { get; } =
+        new(new(0, [.. new QueueRecord[records]]), [], [.. new QueueFate[records]]);
 
     public void AddSteps(QueueState state, List<Transition<QueueState, QueueStep>> steps) =>
-        steps.AddRange(Possible(state).Select(it => new Transition<QueueState, QueueStep>(it, After(state, it))));
+        steps.AddRange(
+            Possible(state).Select(it => new Transition<QueueState, QueueStep>(it, After(state, it))));
 
     public string? Judge(QueueState state)
     {
@@ -50,7 +52,9 @@ internal sealed class QueueSpecification(int records, int leaders, int limit, Qu
         var record = before.Leaders[step.Leader].Records[step.Offset];
         if (step.Kind != QueueStepKind.Deliver)
         {
-            return record.Owner != step.Member && after != before ? "a member has ended another's lock" : null;
+            return record.Owner != step.Member && after != before
+                ? "a member has ended another's lock"
+                : null;
         }
 
         return record.Owner != 0 ? "a record is locked twice"
@@ -68,7 +72,8 @@ internal sealed class QueueSpecification(int records, int leaders, int limit, Qu
         foreach (var leader in state.Leaders)
         {
             var first = leader.Records.FirstOrDefault(static it => it.Owner != 0).Owner;
-            all.AddRange(leader.Records.Select(it => Bits(it, it.Owner == 0 ? 0 : it.Owner == first ? 1 : 2)));
+            all.AddRange(
+                leader.Records.Select(it => Bits(it, it.Owner == 0 ? 0 : it.Owner == first ? 1 : 2)));
             all.Add(leader.IsWriteStored ? 1 : 0);
             Add(leader.Write);
         }
@@ -199,7 +204,8 @@ internal sealed class QueueSpecification(int records, int leaders, int limit, Qu
     }
 
     private QueueRecord Unlocked(QueueRecord it) =>
-        (it.Deliveries >= limit && mistake != QueueMistake.IgnoresLimit) || mistake == QueueMistake.ArchivesEarly
+        (it.Deliveries >= limit && mistake != QueueMistake.IgnoresLimit)
+            || mistake == QueueMistake.ArchivesEarly
             ? Done()
             : new(it.Deliveries) { Saving = QueueSaving.Unwritten };
 

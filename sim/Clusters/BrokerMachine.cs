@@ -100,6 +100,7 @@ internal sealed class BrokerMachine : IWork, IFaultMachine
         var node = new Testbed.Node.Node(shard, Settings(), tokens);
         node.Metadata.Watch(new MetadataWatcher(node.Metadata, Node.Id, _cluster.Oracles));
         _cluster.Oracles.Audit?.Watch(Node, node, new Dictionary<string, string>(_properties));
+        _cluster.Oracles.Shares?.Watch(Node.Shard!, node, _startedWith);
         var problem = node.Listen();
         if (problem is null)
         {

@@ -140,6 +140,9 @@ public sealed class OracleSet
     /// <summary>Null unless the plan is strict or has churners.</summary>
     internal LogAudit? Audit { get; set; }
 
+    /// <summary>Null unless the plan has a share group.</summary>
+    internal ShareOracles? Shares { get; set; }
+
     internal QuorumSteps Quorum { get; }
 
     internal TransactionSteps Transactions { get; }
@@ -154,6 +157,7 @@ public sealed class OracleSet
     {
         Access?.Versions.OnMetadata(_world, node, image);
         Audit?.OnMetadata(image);
+        Shares?.OnMetadata(node);
         _stops.OnApplied(_world, node);
         _decisions.Check(_world, node, image);
         _images.Check(_world, node, image);

@@ -32,6 +32,9 @@ namespace Testbed.Sim.Plans;
 [JsonDerivedType(typeof(CommittedReaderPlan), "committed-reader")]
 [JsonDerivedType(typeof(VersionChangerPlan), "version-changer")]
 [JsonDerivedType(typeof(AccessAdminPlan), "access-admin")]
+[JsonDerivedType(typeof(ShareMemberPlan), "share-member")]
+[JsonDerivedType(typeof(CarelessShareMemberPlan), "careless-share-member")]
+[JsonDerivedType(typeof(ShareAdminPlan), "share-admin")]
 [JsonDerivedType(typeof(TenantPlan), "tenant")]
 public abstract record ClientPlan
 {

@@ -45,6 +45,7 @@ internal static class PlanCheck
         .. CarelessPlan.Problems(plan), .. StreamsMemberPlan.ProblemsOfGroups(plan),
         .. PlanKnobs.Problems(plan),
         .. HighOffsets.Problems(plan),
+        .. plan.Clients.OfType<SharePlan>().SelectMany(client => client.Problems(plan)),
         .. plan.Clients.OfType<ChurnerPlan>().SelectMany(client => client.Problems(plan)),
         .. plan.Clients.OfType<ReconfigurerPlan>().SelectMany(static client => client.Problems()),
     ];
@@ -139,7 +140,7 @@ internal static class PlanCheck
             }
             var topic = plan.Topics.FirstOrDefault(topic => topic.Name == client.Topic);
             if (topic is not null && client is not (OperatorPlan or TransactionalPlan or CommittedReaderPlan)
-                && client is not (ChurnerPlan or RegistryUserPlan)
+                && client is not (ChurnerPlan or RegistryUserPlan or SharePlan)
                 && topic.IsCompacted != client is KeyedProducerPlan)
             {
                 yield return $"clients: {client.Id}: compacted topics need keyed producers or transactions.";

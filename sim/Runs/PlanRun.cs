@@ -52,6 +52,7 @@ public sealed class PlanRun : IPlanRun
         _oracles.Access = plan.Security is null ? null : new AccessOracles(World, plan);
         _oracles.Audit =
             plan.IsStrict || plan.Topics.Any(plan.IsChurned) ? LogAudit.AddTo(World, plan) : null;
+        _oracles.Shares = plan.Clients.OfType<SharePlan>().Any() ? new(World, plan, _oracles) : null;
         CoordinatorModels.AddTo(World, plan);
         _cluster = new Cluster(World, plan, _oracles);
         World.Trace.Strict = plan.IsStrict ? new StrictOracles(_cluster) : null;
@@ -137,6 +138,7 @@ public sealed class PlanRun : IPlanRun
         var careless = IdsOf(static client => client is CarelessPlan);
         Converge(careless, _expected.Done.Contains, "a coordinator did not serve a client", deadline);
         AwaitTransactions(deadline);
+        AwaitShareGroups(deadline);
         var consumers = IdsOf(static one => one is ConsumerPlan or GroupMemberPlan or CommittedReaderPlan);
         Converge(consumers, IsCaughtUp, "a consumer did not catch up", deadline);
         if (World.Now >= _until)
@@ -174,6 +176,28 @@ public sealed class PlanRun : IPlanRun
     }
 
     private BrokenPromise? Unfinished() => _expected.IsDamaged ? null : _oracles.TransactionsEnd.Unfinished();
+
+    private void AwaitShareGroups(Instant deadline)
+    {
+        const long LookEveryMs = 100;
+        while (World.Violation is null && World.Now < _until && _oracles.Shares?.Unfinished() is { } broken)
+        {
+            if (World.Now < deadline)
+            {
+                World.RunUntil(Instant.Min(World.Now.PlusMs(LookEveryMs), _until));
+            }
+            else if (_plan.Promises == PromiseScope.All)
+            {
+                World.Fail(broken, NodeId.None);
+            }
+            else
+            {
+                break;
+            }
+        }
+
+        _oracles.Shares?.IsDrained = true;
+    }
 
     private void AwaitReplicas(Instant deadline)
     {

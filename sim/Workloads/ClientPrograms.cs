@@ -116,6 +116,7 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
         CommittedReaderPlan plan =>
             new CommittedReaderProgram(Context(shard), expected.Topic(plan.Topic), plan).Follow(),
         CarelessPlan plan => new CarelessClient(Context(shard), plan, cluster.Plan, _identities).Run(),
+        SharePlan plan => new ShareClient(Context(shard), plan).Run(cluster.Plan, cluster.Oracles.Shares!),
         RawRecordsPlan plan => RawProgram(Context(shard), plan.Topic).Run(plan),
         RegistryUserPlan plan => new RegistryUserProgram(Context(shard), cluster, plan, _schemas).Run(),
         VersionChangerPlan plan => new VersionChangerProgram(Context(shard), plan).Run(),

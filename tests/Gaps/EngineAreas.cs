@@ -15,6 +15,7 @@ internal static class EngineAreas
         ("replication", ["Node/Replication", "Node/Followers", "Node/Controller/Partitions", "Log/Epochs"]),
         ("quorum", ["Node/Quorum", "Node/Requests/Quorum"]),
         ("shares", ["Node/Shares", "Node/Groups/Share", "Node/Coordinators/Shares", "Node/Requests/Shares"]),
+        ("streams", ["Node/Groups/Streams"]),
         ("groups", ["Node/Groups", "Node/Coordinators", "Node/Requests/Groups"]),
         ("transactions", ["Node/Transactions", "Node/Requests/Transactions", "Log/Producers"]),
         ("recovery", ["Log/Recovery", "Log/Checkpoints"]),

@@ -68,7 +68,8 @@ public sealed class ShareGroupAdmin
             .. from topic in result.Value?.Responses ?? []
                from it in topic.Partitions
                where it.ErrorCode != ErrorCode.None
-               select KeyValuePair.Create(new TopicPartition(topic.TopicName, it.PartitionIndex), it.ErrorCode),
+               select KeyValuePair.Create(
+                   new TopicPartition(topic.TopicName, it.PartitionIndex), it.ErrorCode),
         ];
         var error = refused is [var first, ..] ? first.Value : result.Error;
         return new CommitResult(error, MayBeStored: error != ErrorCode.None) { Refused = refused };
@@ -81,7 +82,8 @@ public sealed class ShareGroupAdmin
         var request = new DeleteShareGroupOffsetsRequest
         {
             GroupId = groupId,
-            Topics = [.. topics.Select(static it => new DeleteShareGroupOffsetsRequestTopic { TopicName = it })],
+            Topics =
+                [.. topics.Select(static it => new DeleteShareGroupOffsetsRequestTopic { TopicName = it })],
         };
         var result = await new CoordinatorLink(_cluster, groupId).Ask<DeleteShareGroupOffsetsResponse>(
             request, timeoutMs, static it => (it.ErrorCode, it.ErrorMessage));

@@ -86,7 +86,8 @@ internal sealed class ClientShareSession(NodeId node, string memberId, ShareOpti
         var hasRenewals = HasRenewals;
         InFlight = TakeUnsent();
         var topics = InFlight.GroupBy(static it => it.TopicId, Write).Select(
-            static it => new ShareAcknowledgeRequestAcknowledgeTopic { TopicId = it.Key, Partitions = [.. it] });
+            static it =>
+                new ShareAcknowledgeRequestAcknowledgeTopic { TopicId = it.Key, Partitions = [.. it] });
         return new ShareAcknowledgeRequest
         {
             GroupId = options.GroupId,

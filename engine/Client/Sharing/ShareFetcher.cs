@@ -11,7 +11,8 @@ namespace Testbed.Client;
 /// Sends a member's ShareFetch and ShareAcknowledge requests, and buffers the results. An acknowledgement is
 /// never repeated or sent to another broker, because the locks end with the session or the leadership.
 /// </summary>
-internal sealed class ShareFetcher(ClusterClient cluster, ShareOptions options, string memberId, Action onNews)
+internal sealed class ShareFetcher(
+    ClusterClient cluster, ShareOptions options, string memberId, Action onNews)
 {
     private const short RenewVersion = 2;    // also the first with a strict record limit
 

@@ -99,7 +99,8 @@ internal sealed class ShareHeartbeatSender(ClusterClient cluster, ShareOptions o
 
             if (reply.Response is { ErrorCode: ErrorCode.None } response)
             {
-                (_epoch, _assigned) = (response.MemberEpoch, response.Assignment?.TopicPartitions ?? _assigned);
+                (_epoch, _assigned) =
+                    (response.MemberEpoch, response.Assignment?.TopicPartitions ?? _assigned);
                 backoff.Reset();
                 onNews();
                 await _wakeUps.Wait(cluster.Shard.Now.PlusMs(_needsFull ? 0 : PauseMs(response)));

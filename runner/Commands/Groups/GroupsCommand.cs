@@ -41,10 +41,10 @@ internal sealed class GroupsCommand
 
     public static Command Build(Output output, IGroupsDialect dialect)
     {
-        var flags = new GroupsFlags(dialect.Family);
+        var (flags, kind) = (new GroupsFlags(dialect.Family), dialect.Family.Name);
         var command = new Command(
             dialect.Family.Command,
-            $"Lists, describes and deletes {dialect.Family.Name} groups, and resets or deletes their offsets.");
+            $"Lists, describes and deletes {kind} groups, and resets or deletes their offsets.");
         flags.AddTo(command);
         command.SetAction((parsed, cancel) => new GroupsCommand(flags, dialect, output, parsed).Run(cancel));
         return command;
@@ -138,7 +138,7 @@ internal sealed class GroupsCommand
         }
         var withTypes = FlagRules.IsGiven(_parsed.CommandResult, _flags.Type);
         var withStates = FlagRules.IsGiven(_parsed.CommandResult, _flags.State);
-        _printer.PrintList(groups, withTypes, withStates);
+        _printer.PrintList(groups, withTypes, withStates, isNarrow: Family == GroupFamily.Share);
     }
 
     private async Task Describe(GroupAdminQueries queries)
@@ -306,7 +306,8 @@ internal sealed class GroupsCommand
     }
 
     /// <summary>Deletes the state that share groups have for whole topics.</summary>
-    private async Task DeleteStarts(ClientSession session, GroupAdminQueries queries, CancellationToken cancel)
+    private async Task DeleteStarts(
+        ClientSession session, GroupAdminQueries queries, CancellationToken cancel)
     {
         var topics = _flags.Topics(_parsed).Select(static it => it.Topic).Distinct().ToList();
         var done = new List<string>();

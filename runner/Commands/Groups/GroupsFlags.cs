@@ -127,7 +127,8 @@ internal sealed class GroupsFlags(GroupFamily family)
     /// Parses a --state or --type list into Kafka's spelling. An empty result means no filter.
     /// </summary>
     public IReadOnlyList<string> Filter(string? words) =>
-        [.. family.States.Concat(Types).Where(known => words?.Split(',').Any(it => IsSame(known, it)) == true)];
+        [.. family.States.Concat(Types)
+            .Where(known => words?.Split(',').Any(it => IsSame(known, it)) == true)];
 
     private void Validate(CommandResult result)
     {

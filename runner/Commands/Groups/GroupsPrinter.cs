@@ -14,7 +14,7 @@ internal sealed class GroupsPrinter(Output output) : IGroupsDialect
     public GroupFamily Family => GroupFamily.Consumer;
 
     /// <summary>Prints one group id per line, or a table if types or states are requested.</summary>
-    public void PrintList(IReadOnlyList<GroupListing> groups, bool withTypes, bool withStates)
+    public void PrintList(IReadOnlyList<GroupListing> groups, bool withTypes, bool withStates, bool isNarrow)
     {
         if (!withTypes && !withStates)
         {
@@ -24,9 +24,9 @@ internal sealed class GroupsPrinter(Output output) : IGroupsDialect
             }
             return;
         }
-        var table = NewTable().Column("GROUP", 25);
+        var table = NewTable().Column("GROUP", isNarrow ? 15 : 25);
         table = withTypes ? table.Column("TYPE", 20) : table;
-        table = withStates ? table.Column("STATE", 20) : table;
+        table = withStates ? table.Column("STATE", isNarrow ? 0 : 20) : table;
         foreach (var group in groups)
         {
             string[] cells = [group.Id, Capital(group.Type), group.State];

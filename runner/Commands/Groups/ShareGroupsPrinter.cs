@@ -68,7 +68,8 @@ internal sealed class ShareGroupsPrinter(Output output) : IGroupsDialect
 
     /// <summary>Only --verbose shows the columns of epochs.</summary>
     private void Print(
-        GroupDescription group, (string Name, int Width)[] columns, IEnumerable<string[]> rows, bool isVerbose)
+        GroupDescription group, (string Name, int Width)[] columns, IEnumerable<string[]> rows,
+        bool isVerbose)
     {
         var shown = columns.Index().Where(it => isVerbose || !it.Item.Name.Contains("EPOCH")).ToList();
         var table = GroupsPrinter.NewTable().Column("GROUP", 15);

@@ -11,7 +11,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Runner.Web;
 
-/// <summary>The console's data about groups of every kind, their deletion, and the reset of offsets.</summary>
+/// <summary>The console's data about all groups, their deletion, and the reset of offsets.</summary>
 internal sealed class GroupPages(WebCall call, ClientSession session)
 {
     private const int ConcurrentMax = 256;
@@ -190,7 +190,8 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
             var committed = (isShare ? [] : await queries.Committed(group.Id))
                 .Where(it => IsWanted(it.Key)).ToList();
             var topics = members.SelectMany(static it => it.Assignment).Where(IsWanted)
-                .Concat(committed.Select(static it => it.Key)).Concat(starts.Select(static it => it.Partition))
+                .Concat(committed.Select(static it => it.Key))
+                .Concat(starts.Select(static it => it.Partition))
                 .Select(static it => it.Topic);
             var lags = starts.Where(static it => it.Error != ErrorCode.None || it.Offset >= Offset.Zero);
             return new(group, members.Count, [.. topics.Distinct().Order(StringComparer.Ordinal)], committed)

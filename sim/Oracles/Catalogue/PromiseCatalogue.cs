@@ -11,7 +11,7 @@ public static class PromiseCatalogue
     public static ImmutableArray<PromiseRow> Rows { get; } =
     [
         .. LogPromiseRows.Rows, .. FetchPromiseRows.Rows, .. TransactionPromiseRows.Rows,
-        .. RegistryPromiseRows.Rows,
+        .. RegistryPromiseRows.Rows, .. SharePromiseRows.Rows,
         .. ReplicationPromiseRows.Rows,
         .. QuorumPromiseRows.Rows, .. GroupPromiseRows.Rows, .. AccessPromiseRows.Rows,
         .. RunPromiseRows.Rows, .. ClientPromiseRows.Rows,

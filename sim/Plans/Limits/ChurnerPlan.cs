@@ -41,9 +41,10 @@ internal sealed record ChurnerPlan : ClientPlan
             yield return $"clients: {Id} needs a pauseMsMax, recordsMax and keysMax of 1..{NumberMax}, and a "
                 + "skewMs of -1 or more.";
         }
-        if (plan.Clients.Any(other => other.Topic == Topic && other is not (ChurnerPlan or OperatorPlan)))
+        if (plan.Clients.Any(it => it.Topic == Topic && it is not (ChurnerPlan or OperatorPlan or SharePlan)))
         {
-            yield return $"clients: {Id} can share its topic only with churners and operators.";
+            yield return $"clients: {Id} can share its topic only with churners and operators, or with "
+                + "share groups.";
         }
     }
 }

@@ -79,7 +79,8 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
     /// </summary>
     public bool IsOrderly(NodeId machine) => ClientOf(machine) is null or ProducerPlan or ConsumerPlan
         or GroupMemberPlan or DeleterPlan or ReassignerPlan or MoverPlan or TunerPlan or CommittedReaderPlan
-        or TransactionalProducerPlan or TransformerPlan or VersionChangerPlan or AccessAdminPlan;
+        or TransactionalProducerPlan or TransformerPlan or VersionChangerPlan or AccessAdminPlan
+        or ShareMemberPlan;
 
     /// <summary>
     /// Whether the nodes have been free of disturbances and their effects from this time on.

@@ -1,3 +1,4 @@
+using Testbed.Node.Controller;
 using Testbed.Node.Replication;
 using Testbed.Sim.Plans;
 using Testbed.Wire;
@@ -17,10 +18,14 @@ internal static class ErrorCauses
     /// <param name="client">The sender; null for a node.</param>
     public static ErrorCause Of(ServedCall call, ErrorCode error, ClientPlan? client) =>
         call.Exchange.Policy.IsOfController ? OfControllers(call, error)
-        : IsOfWorkload(call.Api, error, client) ? ErrorCause.Protocol
+        : IsOfWorkload(call.Api, error, client) || IsOfShares(call.Api, error) ? ErrorCause.Protocol
         : error == ErrorCode.UnknownTopicId && CommitsToDeletedTopic(call) ? ErrorCause.Protocol
+        : error == ErrorCode.UnsupportedVersion && LacksShares(call, client) ? ErrorCause.Protocol
         : error == ConditionalAppend.Lost && IsConditional(call) ? ErrorCause.Protocol
         : OfBrokers(error);
+
+    private static bool LacksShares(ServedCall call, ClientPlan? client) =>
+        client is SharePlan && !(call.Server.Running?.Metadata.Image.FeatureLevel(Features.ShareVersion) > 0);
 
     private static bool IsConditional(ServedCall call) =>
         call.Request is ProduceRequest { TopicData: [{ PartitionData: [{ ExpectedEnd: >= 0 }] }] };
@@ -64,6 +69,23 @@ internal static class ErrorCauses
         ErrorCode.InvalidFetchSessionEpoch => ErrorCause.Fault,
         ErrorCode.ThrottlingQuotaExceeded or ErrorCode.MessageTooLarge => ErrorCause.Limit,
         _ => ErrorCause.None,
+    };
+
+    /// <summary>
+    /// The errors that <see cref="ShareOracles"/> judges, and those of resets and deleted topics.
+    /// </summary>
+    private static bool IsOfShares(ApiKey api, ErrorCode error) => api switch
+    {
+        ApiKey.ShareGroupHeartbeat => error is ErrorCode.UnknownMemberId or ErrorCode.FencedMemberEpoch
+            or ErrorCode.GroupIdNotFound or ErrorCode.GroupMaxSizeReached
+            or ErrorCode.CoordinatorLoadInProgress,
+        ApiKey.ShareFetch or ApiKey.ShareAcknowledge => error is ErrorCode.InvalidRecordState
+            or ErrorCode.InvalidRequest or ErrorCode.ShareSessionLimitReached
+            or ErrorCode.ShareSessionNotFound or ErrorCode.InvalidShareSessionEpoch
+            or ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicId,
+        >= ApiKey.InitializeShareGroupState and <= ApiKey.ReadShareGroupStateSummary =>
+            error is ErrorCode.InvalidRequest or ErrorCode.FencedStateEpoch,
+        _ => false,
     };
 
     private static bool IsOfWorkload(ApiKey api, ErrorCode error, ClientPlan? client) => error switch

@@ -16,10 +16,19 @@ internal sealed class SimTrace(SimShard shard) : ITrace, ICallWatcher, IDecision
 
     private IStrictWatcher? Strict => shard.IsAlive ? shard.World.Trace.Strict : null;
 
-    public void OnRequest(Exchange exchange, IRequest request) =>
-        Strict?.OnRequest(shard.Id.Node, exchange, request);
+    private ICallWatcher? Calls => shard.IsAlive ? shard.World.Trace.Calls : null;
 
-    public void OnResponse(Exchange exchange, IResponse response) => Strict?.OnResponse(exchange, response);
+    public void OnRequest(Exchange exchange, IRequest request)
+    {
+        Strict?.OnRequest(shard.Id.Node, exchange, request);
+        Calls?.OnRequest(exchange, request);
+    }
+
+    public void OnResponse(Exchange exchange, IResponse response)
+    {
+        Strict?.OnResponse(exchange, response);
+        Calls?.OnResponse(exchange, response);
+    }
 
     public void OnDecided(ControllerStep step) => Strict?.OnDecided(shard.Id.Node, step);
 

@@ -4,6 +4,7 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Replication;
+using Testbed.Node.Requests;
 
 namespace Testbed.Sim;
 
@@ -40,6 +41,9 @@ public sealed class WorldTrace
     /// Receives the nodes' calls and decisions, which the hash omits; null unless the plan is strict.
     /// </summary>
     internal IStrictWatcher? Strict { get; set; }
+
+    /// <summary>Sees the requests and responses of all nodes, also if the plan is not strict.</summary>
+    internal ICallWatcher? Calls { get; set; }
 
     /// <summary>Creates the watcher of one incarnation; null if the coordinators are not watched.</summary>
     internal Func<SimShard, ICoordinatorWatcher>? NewCoordinatorWatcher { get; set; }

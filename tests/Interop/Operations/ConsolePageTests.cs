@@ -1,7 +1,10 @@
 using System;
 using System.Threading.Tasks;
+using Testbed.Client;
+using Testbed.Foundation;
 using Testbed.Node.Settings;
 using Testbed.Tests.Shared;
+using Testbed.Wire.Messages;
 using Xunit;
 
 namespace Testbed.Tests.Interop;
@@ -41,6 +44,27 @@ public sealed class ConsolePageTests
     }
 
     [ClientFact(Clients.Chromium)]
+    public async Task Share_groups_and_streams_groups_have_their_own_details()
+    {
+        await using var broker = await BrokerProcess.Start(
+            "offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1",
+            "group.streams.initial.rebalance.delay.ms=0", "group.streams.session.timeout.ms=600000",
+            "group.streams.max.session.timeout.ms=600000");
+        await using var shard = new EngineShard();
+        Assert.True(await shard.Run(
+            it => CreateGroups(
+                new ClusterClient(it, new() { Bootstrap = [new(broker.Host, broker.Port)] }))));
+
+        await using var script =
+            ChildProcess.Start(Clients.BrowserCommand("console-groups.mjs", broker.HttpUrl));
+
+        Assert.True(await script.Ends(TimeSpan.FromMinutes(10)), script.OutputText);
+        Assert.Equal(
+            ["lists both kinds", "shows tasks", "resets a share group"],
+            script.Result().Succeeded(broker).Lines);
+    }
+
+    [ClientFact(Clients.Chromium)]
     public async Task An_administrator_manages_schemas_access_and_deletions_and_another_user_is_denied()
     {
         await using var broker = await BrokerProcess.Start(
@@ -58,5 +82,30 @@ public sealed class ConsolePageTests
 
         Assert.True(await script.Ends(TimeSpan.FromMinutes(10)), script.OutputText);
         Assert.Equal(AdminSteps, script.Result().Succeeded(broker).Lines);
+    }
+
+    private static async EngineTask<bool> CreateGroups(ClusterClient cluster)
+    {
+        const long TimeoutMs = 60_000;
+        var producer = new Producer(cluster, new ProducerOptions());
+        await producer.Prepare("jobs", cluster.Shard.Now.PlusMs(TimeoutMs));
+        for (var i = 0; i < 3; i++)
+        {
+            await producer.Send(new ProducerRecord("jobs", null, new byte[1]));
+        }
+
+        var reset = await new Admin(cluster).ShareGroups
+            .AlterOffsets("workers", new() { [new("jobs", 0)] = Offset.Zero }, TimeoutMs);
+        var join = new StreamsGroupHeartbeatRequest
+        {
+            GroupId = "counter", MemberId = "m", ProcessId = "p", RebalanceTimeoutMs = 1_000,
+            ActiveTasks = [], StandbyTasks = [], WarmupTasks = [],
+            Topology = new() { Subtopologies = [new() { SubtopologyId = "0", SourceTopics = ["jobs"] }] },
+        };
+        var joined = await new CoordinatorLink(cluster, join.GroupId)
+            .Ask<StreamsGroupHeartbeatResponse>(
+                join, TimeoutMs, static it => (it.ErrorCode, it.ErrorMessage));
+        cluster.Close();
+        return reset.IsOk && joined.IsOk;
     }
 }

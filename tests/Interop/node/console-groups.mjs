@@ -1,4 +1,4 @@
-// console-groups.mjs URL FOLDER: looks at the share group 'workers' and the streams group 'counter' of the topic 'jobs'.
+// console-groups.mjs URL: looks at the share group 'workers' and the streams group 'counter' of the topic 'jobs'.
 import assert from 'node:assert/strict';
 import { browser, look, open, page, press, sees, step, troubles } from './browser.mjs';
 

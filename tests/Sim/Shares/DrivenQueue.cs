@@ -75,7 +75,8 @@ internal sealed class DrivenQueue
             Matches(it.First.Records, it.Second.StartOffset, it.Second.Ranges)
             && it.Second.IsStored == it.First.Records.All(static one => one.Saving == QueueSaving.Stored));
 
-    private static bool Matches(IEnumerable<QueueRecord> records, long start, IReadOnlyList<ShareRange> ranges) =>
+    private static bool Matches(
+        IEnumerable<QueueRecord> records, long start, IReadOnlyList<ShareRange> ranges) =>
         records.Index().All(it =>
         {
             var (offset, record) = it;

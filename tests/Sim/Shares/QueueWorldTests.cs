@@ -46,7 +46,8 @@ public sealed class QueueWorldTests(ITestOutputHelper output)
     [InlineData(nameof(QueueMistake.ArchivesEarly), "is lost")]
     public void Each_rule_is_needed(string mistake, string violation)
     {
-        var world = new QueueSpecification(records: 1, leaders: 2, limit: 2, Enum.Parse<QueueMistake>(mistake));
+        var world =
+            new QueueSpecification(records: 1, leaders: 2, limit: 2, Enum.Parse<QueueMistake>(mistake));
 
         Assert.Contains(violation, new StateChecker<QueueState, QueueStep>(world).Run().Violation);
     }
@@ -72,7 +73,9 @@ public sealed class QueueWorldTests(ITestOutputHelper output)
         {
             var queue = newQueue();
             Array.ForEach(after.Path, queue.Take);
-            return queue.Matches(after.State) ? model.Judge(before.State, step, after.State) : "the cores differ";
+            return queue.Matches(after.State)
+                ? model.Judge(before.State, step, after.State)
+                : "the cores differ";
         }
 
         public int Encode(Reached reached, Span<byte> bytes) => model.Encode(reached.State, bytes);

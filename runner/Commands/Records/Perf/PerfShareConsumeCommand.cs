@@ -47,7 +47,7 @@ internal sealed class PerfShareConsumeCommand(Output output)
     public static Command Build(Output output)
     {
         var flags = new PerfShareConsumeCommand(output);
-        var command = new Command("share-consume", "Reads a topic in a share group, and prints the throughput.")
+        var command = new Command("share-consume", "Reads in a share group, and prints the throughput.")
         {
             flags._count, flags._threads, flags._each,
         };
@@ -74,7 +74,8 @@ internal sealed class PerfShareConsumeCommand(Output output)
 
             var topics = await _load.Topics(sessions[0], parsed, cancel);
             var sources = await Task.WhenAll(
-                sessions.Select(it => ShareSource.Begin(it, options, AcknowledgeType.Accept, topics, cancel)));
+                sessions.Select(
+                    it => ShareSource.Begin(it, options, AcknowledgeType.Accept, topics, cancel)));
             return await _load.Run(parsed, [.. sources], new([]), parsed.GetValue(_count)!.Value, cancel);
         }
         finally

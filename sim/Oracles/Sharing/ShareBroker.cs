@@ -1,0 +1,77 @@
+using System.Collections.Generic;
+using System.Collections.Immutable;
+using System.Globalization;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Node.Controller;
+using Testbed.Node.Replication;
+using Testbed.Node.Shares;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>One incarnation of a node, as the oracles of share groups see it.</summary>
+internal sealed class ShareBroker(
+    SimShard shard, Testbed.Node.Node node, IReadOnlyDictionary<string, string> settings, OracleSet oracles)
+{
+    /// <summary>How late a timer may fire, not counting pauses and reordered events.</summary>
+    private const long LateMsMax = 200;
+
+    public NodeId Id => shard.Id.Node;
+
+    public bool IsAlive => shard.IsAlive;
+
+    public Instant Now => shard.Now;
+
+    public MetadataImage Image => node.Metadata.Image;
+
+    public Knobs Knobs => shard.World.Options.Knobs;
+
+    public OracleSet Oracles => oracles;
+
+    /// <summary>The share partitions that the broker has loaded.</summary>
+    public SortedDictionary<ShareKey, LockLedger> Ledgers { get; } = [];
+
+    /// <summary>The next epoch of each share session.</summary>
+    public Dictionary<(string Group, string Member), int> Sessions { get; } = [];
+
+    public Partition? Find(ShareKey key) => node.Partitions.Find(key.Topic, key.Partition);
+
+    public Partition? Find(TopicPartition name) => node.Partitions.Find(name.Topic, name.Partition);
+
+    public AuditedReplica? FilesOf(TopicPartition name) => IsAlive ? oracles.Audit!.Find(Id, name) : null;
+
+    public ImmutableSortedDictionary<string, string> Configs(string group) =>
+        Image.Configs(new(ConfigResourceType.Group, group));
+
+    /// <summary>Returns the group's config share.NAME, or else the broker's group.share.NAME.</summary>
+    public int Number(string group, string name, int otherwise) =>
+        (Configs(group).Find($"share.{name}")
+            ?? settings.GetValueOrDefault($"group.share.{name}")) is { } text
+            ? int.Parse(text, CultureInfo.InvariantCulture)
+            : otherwise;
+
+    public int LockMs(string group) =>
+        Number(group, "record.lock.duration.ms", 30_000) >> Knobs.ShareLockHalvings;
+
+    public bool IsOverdue(Instant due) =>
+        LateMsMax + (2 * shard.World.Options.LateTicksMax / Instant.TicksPerMs) is var lateMs
+        && Now > due.PlusMs(lateMs) && shard.World.Now > shard.PausedUntil.PlusMs(lateMs);
+
+    public void Fail(string promise, string words) => shard.World.Fail(new BrokenPromise(promise, words), Id);
+
+    public void Require(string promise, bool holds, string otherwise)
+    {
+        if (!holds)
+        {
+            Fail(promise, otherwise);
+        }
+    }
+
+    public void Same<T>(string promise, string what, T expected, T actual)
+    {
+        if (!EqualityComparer<T>.Default.Equals(expected, actual))
+        {
+            Fail(promise, $"{what} should be {expected}, not {actual}");
+        }
+    }
+}
