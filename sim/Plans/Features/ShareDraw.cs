@@ -14,7 +14,7 @@ namespace Testbed.Sim.Plans;
 /// </summary>
 internal static class ShareDraw
 {
-    private const int FirstClient = 860;
+    private const int FirstClient = 470;
     private const int FirstFault = 8_600_000;
     private const int BatchRecordsMax = 12;    // small windows must drain the topic in time
 
