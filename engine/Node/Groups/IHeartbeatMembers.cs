@@ -26,7 +26,7 @@ internal interface IHeartbeatMembers : IGroupMembers
     void OnTopicsChanged();
 
     void IGroupMembers.Join(JoinCommand request, Action<GroupJoinResult> reply) =>
-        reply(new GroupJoinResult(ErrorCode.InconsistentGroupProtocol, request.MemberId));
+        reply(new GroupJoinResult(ErrorCode.InconsistentGroupProtocol, ""));
 
     void IGroupMembers.Sync(SyncCommand request, Action<GroupSyncResult> reply) =>
         reply(new GroupSyncResult(ErrorCode.UnknownMemberId));

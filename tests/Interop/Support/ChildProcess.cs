@@ -84,7 +84,11 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     public void Signal(UnixSignal signal)
     {
-        if (!_process.HasExited)
+        if (signal == UnixSignal.Kill)
+        {
+            _process.Kill();    // unlike kill(2), this accepts a process that ends at this moment
+        }
+        else if (!_process.HasExited)
         {
             UnixSignals.Send(_process.Id, signal);
         }
