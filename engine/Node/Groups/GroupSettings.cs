@@ -15,4 +15,10 @@ internal readonly record struct GroupSettings(IReadOnlyDictionary<string, string
     /// <summary>Applies the broker's bounds, because they may have changed after the override.</summary>
     public int Bounded(Setting<int> ofGroup, Setting<int> usual, Setting<int> least, Setting<int> most) =>
         int.Max(Broker.Get(least), int.Min(Get(ofGroup, Broker.Get(usual)), Broker.Get(most)));
+
+    /// <summary>Like <see cref="Bounded"/>, but the operator's own default may exceed the bounds.</summary>
+    public int Chosen(Setting<int> ofGroup, Setting<int> usual, Setting<int> least, Setting<int> most) =>
+        Broker.IsGiven(usual) && !Own.ContainsKey(ofGroup.Name)
+            ? Broker.Get(usual)
+            : Bounded(ofGroup, usual, least, most);
 }

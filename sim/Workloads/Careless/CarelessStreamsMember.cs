@@ -68,6 +68,12 @@ internal sealed class CarelessStreamsMember(CarelessClient client, StreamsMember
             var leave = thread.Minimal(epoch: -1);
             leave.ShutdownApplication = client.Slips();
             await thread.Ask(leave);
+            var reset = new OffsetDeleteRequest
+            {
+                GroupId = plan.Group,
+                Topics = [new() { Name = topology.Source, Partitions = [new()] }],
+            };
+            await client.Groups.Ask<OffsetDeleteResponse>(reset, version: 0);
         }
     }
 

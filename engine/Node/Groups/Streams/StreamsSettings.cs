@@ -5,23 +5,23 @@ namespace Testbed.Node.Groups;
 /// <summary>The streams.* settings that are in force for one group.</summary>
 internal readonly struct StreamsSettings(GroupSettings settings)
 {
-    public int SessionTimeoutMs => settings.Bounded(
+    public int SessionTimeoutMs => settings.Chosen(
         Own.SessionTimeoutMs, All.SessionTimeoutMs, All.MinSessionTimeoutMs, All.MaxSessionTimeoutMs);
 
-    public int HeartbeatIntervalMs => settings.Bounded(
+    public int HeartbeatIntervalMs => settings.Chosen(
         Own.HeartbeatIntervalMs, All.HeartbeatIntervalMs,
         All.MinHeartbeatIntervalMs, All.MaxHeartbeatIntervalMs);
 
-    public int AssignmentIntervalMs => settings.Bounded(
+    public int AssignmentIntervalMs => settings.Chosen(
         Own.AssignmentIntervalMs, All.AssignmentIntervalMs,
         All.MinAssignmentIntervalMs, All.MaxAssignmentIntervalMs);
 
     public int InitialDelayMs =>
         settings.Get(Own.InitialRebalanceDelayMs, settings.Broker.Get(All.InitialRebalanceDelayMs));
 
-    public int StandbyReplicas => int.Min(
-        settings.Get(Own.NumStandbyReplicas, settings.Broker.Get(All.NumStandbyReplicas)),
-        settings.Broker.Get(All.MaxStandbyReplicas));
+    public int StandbyReplicas => settings.Get(Own.NumStandbyReplicas, usual: -1) is >= 0 and var own
+        ? int.Min(own, settings.Broker.Get(All.MaxStandbyReplicas))
+        : settings.Broker.Get(All.NumStandbyReplicas);
 
     public int MembersMax => settings.Broker.Get(All.MaxSize);
 

@@ -45,24 +45,22 @@ internal sealed class StreamsWorld
 
     public List<StreamsTask> Tasks { get; }
 
-    public int StandbyReplicas =>
-        (int)Math.Min(Own("num.standby.replicas"), _term.Setting("group.streams.max.standby.replicas"));
+    public int StandbyReplicas => (int)(Override("num.standby.replicas") is { } own
+        ? Math.Min(own, Setting("max.standby.replicas"))
+        : Setting("num.standby.replicas"));
 
     public StreamsInputs Inputs => new(
         TopicsHash.Of(new StreamsTopology(_topology).Topics, new ClusterTopics(_term.Node)),
         Obstacle is null ? _topology.Epoch : -1,
         $"{StandbyReplicas}");
 
-    /// <summary>Returns the group's override of a setting, or else the broker's value.</summary>
-    public long Own(string name) =>
-        _term.Image.Configs(new(ConfigResourceType.Group, _group))
-            .TryGetValue($"streams.{name}", out var text)
-            ? long.Parse(text, CultureInfo.InvariantCulture)
-            : _term.Setting($"group.streams.{name}");
+    public long Own(string name) => Override(name) ?? Setting(name);
 
-    public long Bounded(string name) => Math.Max(
-        _term.Setting($"group.streams.min.{name}"),
-        Math.Min(Own(name), _term.Setting($"group.streams.max.{name}")));
+    /// <summary>The bounds do not apply to a default that the operator has given.</summary>
+    public long Bounded(string name) =>
+        Override(name) is null && _term.Node.Values.InForce.IsGiven($"group.streams.{name}")
+            ? Setting(name)
+            : Math.Max(Setting($"min.{name}"), Math.Min(Own(name), Setting($"max.{name}")));
 
     public int PartitionsOf(string topic) => _term.Image.Topic(topic)?.Partitions.Count ?? 0;
 
@@ -74,4 +72,11 @@ internal sealed class StreamsWorld
         .Where(it => it.SubtopologyId == (subtopology ?? it.SubtopologyId))
         .SelectMany(
             static it => it.RepartitionSourceTopics.Select(topic => topic.Name).Concat(it.SourceTopics));
+
+    private long Setting(string name) => _term.Setting($"group.streams.{name}");
+
+    private long? Override(string name) =>
+        _term.Image.Configs(new(ConfigResourceType.Group, _group)).TryGetValue($"streams.{name}", out var it)
+            ? long.Parse(it, CultureInfo.InvariantCulture)
+            : null;
 }
