@@ -10,9 +10,9 @@ namespace Testbed.Sim.Plans;
 /// <summary>Adds a careless streams group, an orderly one, or both to a plan.</summary>
 internal static class StreamsDraw
 {
-    private const int FirstCareless = 851;
-    private const int FirstOrderly = 861;
-    private const int Admin = 860;
+    private const int FirstCareless = 571;
+    private const int FirstOrderly = 581;
+    private const int Admin = 580;
 
     public static ImmutableArray<RequiredMark> Marks { get; } =
     [

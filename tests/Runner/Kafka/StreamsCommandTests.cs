@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Runner;
+using Testbed.Tests.Shared;
 using Testbed.Wire.Messages;
 using Xunit;
 
