@@ -48,7 +48,7 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
             .CompareWith(new BrokerMeasurement(connect(addresses[1]), [nodes[1]])));
 
     /// <param name="measure">Gets a function that creates the client of a cluster.</param>
-    private static async Task OnShard(Func<Func<NetworkAddress, ClusterClient>, EngineTask> measure)
+    public static async Task OnShard(Func<Func<NetworkAddress, ClusterClient>, EngineTask> measure)
     {
         using var security = new ClientSecurity(
             (Environment.GetEnvironmentVariable("CLIENT_CONFIG") is { } file

@@ -17,7 +17,8 @@ namespace Testbed.Tests.Benchmarks;
 /// `-- throughput HOST:PORT PID...` saturates single nodes in turn, and compares them with the first.
 /// `-- requests|idle|failover HOST:PORT PID...` measures the brokers 1, 2 and so on. `failover` kills one.
 /// `-- compare HOST:PORT PID HOST:PORT PID` compares the cost of requests on two single nodes.
-/// For these four, the variable CLIENT_CONFIG may name a file with the client's security settings.
+/// `-- shares HOST:PORT PID...` compares the cost of an acknowledged record on single nodes.
+/// For these five, the variable CLIENT_CONFIG may name a file with the client's security settings.
 /// </summary>
 public static class Program
 {
@@ -62,12 +63,19 @@ public static class Program
         }
         if (args is ["throughput", _, _, ..] && args.Length % 2 == 1 && System.OperatingSystem.IsLinux())
         {
-            ThroughputMeasurement.Run(
-                [.. args[1..].Chunk(2).Select(static it => (Address(it[0]), Processes([it[1]])[0]))]);
+            ThroughputMeasurement.Run(Nodes(args[1..]));
+            return;
+        }
+        if (args is ["shares", _, _, ..] && args.Length % 2 == 1)
+        {
+            await ShareMeasurement.Run(Nodes(args[1..]));
             return;
         }
         BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(args);
     }
+
+    private static (NetworkAddress, Process)[] Nodes(string[] pairs) =>
+        [.. pairs.Chunk(2).Select(static it => (Address(it[0]), Processes([it[1]])[0]))];
 
     private static Process[] Processes(string[] ids) =>
         [.. ids.Select(static id => Process.GetProcessById(int.Parse(id)))];

@@ -67,6 +67,7 @@ internal sealed class ShareStateTable(
         {
             return new(ErrorCode.InvalidRequest, $"StateBatches must be at most {RangesMax} offset ranges");
         }
+        change = change with { LeaderEpoch = entry.State.LeaderEpoch };    // only a read raises it
         if (change.StartOffset < entry.State.StartOffset)
         {
             // A later write has overtaken this write.

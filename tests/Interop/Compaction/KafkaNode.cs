@@ -43,9 +43,18 @@ internal sealed class KafkaNode : IAsyncDisposable
     /// <inheritdoc cref="ScenarioPlayer.PlayLines"/>
     public Task Tell(string dialogue) => ScenarioPlayer.PlayLines(Address, dialogue);
 
+    public Task Stop() =>
+        ClientProgram.Run(CommandLine.Of(KafkaLauncher.Path!, "stop", _folder.PathOf("kafka")));
+
+    public async Task Restart()
+    {
+        var restart = CommandLine.Of(KafkaLauncher.Path!, "restart", _folder.PathOf("kafka"), "1");
+        (await ClientProgram.Run(restart with { Environment = JavaFlags.OfBrokers })).Succeeded();
+    }
+
     public async ValueTask DisposeAsync()
     {
-        await ClientProgram.Run(CommandLine.Of(KafkaLauncher.Path!, "stop", _folder.PathOf("kafka")));
+        await Stop();
         _folder.Dispose();
     }
 }

@@ -64,13 +64,13 @@ internal sealed class ShareSettings(NodeContext node, string group)
     private static ShareTerms Read(GroupSettings settings, Knobs knobs)
     {
         var (one, all) = (Setting.ShareOverride, Setting.Share);
-        var lockMs = settings.Bounded(
+        var lockMs = settings.Chosen(
             one.RecordLockDurationMs, all.RecordLockDurationMs,
             all.MinRecordLockDurationMs, all.MaxRecordLockDurationMs);
-        var deliveries = settings.Bounded(
+        var deliveries = settings.Chosen(
             one.DeliveryCountLimit, all.DeliveryCountLimit,
             all.MinDeliveryCountLimit, all.MaxDeliveryCountLimit);
-        var locks = settings.Bounded(
+        var locks = settings.Chosen(
             one.PartitionMaxRecordLocks, all.PartitionMaxRecordLocks,
             all.MinPartitionMaxRecordLocks, all.MaxPartitionMaxRecordLocks);
         return new(lockMs >> knobs.ShareLockHalvings, deliveries, Math.Min(locks, knobs.ShareRecordLocks))

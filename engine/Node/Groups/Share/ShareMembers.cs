@@ -36,7 +36,7 @@ internal sealed class ShareMembers(string id, IGroupHost host) : IHeartbeatMembe
 
     public Instant NextDeadline => _sessions.NextDeadline;
 
-    public int SessionTimeoutMs => host.SettingsOf(id).Bounded(
+    public int SessionTimeoutMs => host.SettingsOf(id).Chosen(
         Setting.ShareOverride.SessionTimeoutMs, Setting.Share.SessionTimeoutMs,
         Setting.Share.MinSessionTimeoutMs, Setting.Share.MaxSessionTimeoutMs);
 
@@ -45,11 +45,11 @@ internal sealed class ShareMembers(string id, IGroupHost host) : IHeartbeatMembe
         .SelectMany(name => TopicIdPartition.Of(host.Topics.Find(name)))
         .Where(partition => !Group.Partitions.Initialized.Contains(partition));
 
-    private int HeartbeatIntervalMs => host.SettingsOf(id).Bounded(
+    private int HeartbeatIntervalMs => host.SettingsOf(id).Chosen(
         Setting.ShareOverride.HeartbeatIntervalMs, Setting.Share.HeartbeatIntervalMs,
         Setting.Share.MinHeartbeatIntervalMs, Setting.Share.MaxHeartbeatIntervalMs);
 
-    private int AssignmentIntervalMs => host.SettingsOf(id).Bounded(
+    private int AssignmentIntervalMs => host.SettingsOf(id).Chosen(
         Setting.ShareOverride.AssignmentIntervalMs, Setting.Share.AssignmentIntervalMs,
         Setting.Share.MinAssignmentIntervalMs, Setting.Share.MaxAssignmentIntervalMs);
 

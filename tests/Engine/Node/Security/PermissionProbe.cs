@@ -69,6 +69,7 @@ internal sealed partial class PermissionProbe(IProbedNode node)
         "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         "super.users=User:ANONYMOUS",
         "delegation.token.secret.key=key",
+        "share.coordinator.state.topic.num.partitions=1",
         "offsets.topic.num.partitions=1",
         "transaction.state.log.num.partitions=1",
     ];

@@ -1,0 +1,181 @@
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Coordinators;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+using Xunit;
+
+namespace Testbed.Tests.Engine.Node.Groups;
+
+/// <summary>The timers and limits of share groups, which the conformance scenarios do not reach.</summary>
+public sealed class ShareRequestTests
+{
+    private readonly NodeBench _bench = new(
+        1, "offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1",
+        "group.share.max.share.sessions=2", "group.share.max.size=5", "group.share.assignment.interval.ms=0",
+        "group.share.record.lock.duration.ms=2000");
+
+    private readonly Uuid _topic;
+    private RawClient _client;
+
+    public ShareRequestTests()
+    {
+        _client = _bench.Connect();
+        _bench.CreateTopic(_client, "t", 2);
+        _topic = Ask<MetadataResponse>(new MetadataRequest { Topics = null }, 12).Topics[0].TopicId;
+        Ask<FindCoordinatorResponse>(new FindCoordinatorRequest { Key = "g" }, 3);
+        _bench.RunForMs(1_000);
+        Join("a");
+        _bench.RunForMs(1_000);
+        Fetch("a");
+    }
+
+    [Fact]
+    public void A_lock_lasts_as_long_as_the_broker_setting_says_even_below_the_bound_for_groups()
+    {
+        Produce();
+
+        Assert.Equal("0..0 #1", Acquired(Fetch("a")));
+        Assert.Equal("", Acquired(Fetch("b", waitMs: 1_800)));
+        Assert.Equal("0..0 #2", Acquired(Fetch("b", waitMs: 400)));
+    }
+
+    [Fact]
+    public void A_restart_does_not_move_a_group_that_began_at_the_latest_offset()
+    {
+        Produce();
+        Restart();
+
+        Assert.Equal("0..0 #1", Acquired(Fetch("a")));
+    }
+
+    [Fact]
+    public void Pruning_keeps_the_delivery_counts()
+    {
+        Produce();
+        Fetch("a");
+        _bench.RunForMs(2 * Knobs.Usual.SharePruneMs);
+        _client = _bench.Connect();
+        var earliest = new ListOffsetsRequest
+        {
+            Topics = [new() { Name = ShareCoordinator.Topic, Partitions = [new() { Timestamp = -2 }] }],
+        };
+
+        Assert.True(Ask<ListOffsetsResponse>(earliest, 7).Topics[0].Partitions[0].Offset > 0);
+        Restart();
+        Assert.Equal("0..0 #2", Acquired(Fetch("a")));
+    }
+
+    [Fact]
+    public void Lost_state_is_initialized_again()
+    {
+        Ask<DeleteShareGroupStateResponse>(
+            new DeleteShareGroupStateRequest
+            {
+                GroupId = "g",
+                Topics = [new() { TopicId = _topic, Partitions = [new()] }],
+            },
+            0);
+        Restart();
+        Join("a");
+        Fetch("a");
+        Produce();
+
+        Assert.Equal("0..0 #1", Acquired(Fetch("a")));
+    }
+
+    [Fact]
+    public void A_fetch_waits_for_its_minimum_of_bytes()
+    {
+        Produce();
+        var began = _bench.World.Now;
+
+        Assert.Equal("0..0 #1", Acquired(Fetch("a", waitMs: 700, minBytes: 5_000)));
+        Assert.True(_bench.World.Now.MsSince(began) >= 700);
+    }
+
+    [Fact]
+    public void Fetched_bytes_count_against_the_quota_of_consumers()
+    {
+        var quota = new AlterClientQuotasRequest { Entries = [new()] };
+        quota.Entries[0].Entity.Add(new() { EntityType = "user", EntityName = null });
+        quota.Entries[0].Ops.Add(new() { Key = "consumer_byte_rate", Value = 50 });
+        Ask<AlterClientQuotasResponse>(quota, 1);
+        Produce();
+
+        Assert.True(Fetch("a").ThrottleTimeMs > 0);
+    }
+
+    [Fact]
+    public void Members_are_spread_evenly_up_to_their_limit_and_sessions_have_a_limit_too()
+    {
+        string[] members = ["a", "b", "c", "d", "e"];
+        Assert.All(members, it => Assert.Equal(ErrorCode.None, Join(it).ErrorCode));
+        var assigned = members.SelectMany(it => Join(it).Assignment!.TopicPartitions.Single().Partitions);
+
+        Assert.Equal([0, 0, 0, 1, 1, 1], assigned.Order());
+        Assert.Equal(ErrorCode.GroupMaxSizeReached, Join("f").ErrorCode);
+        Assert.Equal(ErrorCode.None, Fetch("b").ErrorCode);
+        Assert.Equal(ErrorCode.ShareSessionLimitReached, Fetch("c").ErrorCode);
+    }
+
+    [Fact]
+    public void The_feature_level_turns_share_groups_off_and_on()
+    {
+        SetLevel(0, upgradeType: 2);
+        Assert.Contains("share.version=1", Join("a").ErrorMessage);
+        Assert.Equal(ErrorCode.UnsupportedVersion, Fetch("a").ErrorCode);
+
+        SetLevel(1, upgradeType: 1);
+        Assert.Equal(ErrorCode.None, Join("a").ErrorCode);
+    }
+
+    [Theory]
+    [InlineData("P1DT2H3M4.5S", 93_784_500)]
+    [InlineData("pt0s", 0)]
+    [InlineData("P99999999999999999999999999999999D", long.MaxValue)]
+    public void A_duration_is_read(string text, long ms) =>
+        Assert.Equal(ms, ShareSettings.AgeMs($"by_duration:{text}"));
+
+    private static string Acquired(ShareFetchResponse response) => string.Join(
+        ' ',
+        response.Responses.Single().Partitions.Single().AcquiredRecords
+            .Select(static it => $"{it.FirstOffset}..{it.LastOffset} #{it.DeliveryCount}"));
+
+    private void SetLevel(short level, sbyte upgradeType)
+    {
+        var request = new UpdateFeaturesRequest();
+        request.FeatureUpdates.Add(
+            new() { Feature = "share.version", MaxVersionLevel = level, UpgradeType = upgradeType });
+        Ask<UpdateFeaturesResponse>(request, 1);
+        _bench.RunForMs(100);
+    }
+
+    private void Restart()
+    {
+        _bench.Restart();
+        _bench.RunForMs(1_000);
+        _client = _bench.Connect();
+    }
+
+    private void Produce() => Ask<ProduceResponse>(_bench.Produce("t", new string('v', 1_000)), 9);
+
+    private ShareGroupHeartbeatResponse Join(string member) => Ask<ShareGroupHeartbeatResponse>(
+        new ShareGroupHeartbeatRequest { GroupId = "g", MemberId = member, SubscribedTopicNames = ["t"] }, 1);
+
+    private ShareFetchResponse Fetch(string member, int waitMs = 500, int minBytes = 1) =>
+        Ask<ShareFetchResponse>(
+            new ShareFetchRequest
+            {
+                GroupId = "g",
+                MemberId = member,
+                MaxWaitMs = waitMs,
+                MinBytes = minBytes,
+                MaxRecords = 10,
+                Topics = [new() { TopicId = _topic, Partitions = [new()] }],
+            },
+            2);
+
+    private T Ask<T>(IRequest request, short version)
+        where T : class, IResponse<T> => _bench.Ask<T>(_client, request, version);
+}
