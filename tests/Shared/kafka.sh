@@ -79,6 +79,8 @@ start() {
             listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT \
             controller.listener.names=CONTROLLER "controller.quorum.voters=$voters" \
             {offsets.topic,transaction.state.log}.replication.factor=$replicas \
+            "share.coordinator.state.topic.replication.factor=$replicas" \
+            "share.coordinator.state.topic.min.isr=$((replicas / 2 + 1))" \
             "transaction.state.log.min.isr=$((replicas / 2 + 1))" group.initial.rebalance.delay.ms=0 \
             "$@" >"$folder/node$node.properties"
         "${java[@]}" kafka.tools.StorageTool format --cluster-id a2Fma2EtdW5kZXItdGVzdA \

@@ -4,7 +4,6 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Settings;
 using Testbed.Wire;
-using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Groups;
 

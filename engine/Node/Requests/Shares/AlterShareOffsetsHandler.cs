@@ -40,8 +40,10 @@ internal sealed class AlterShareOffsetsHandler(ShareServices shares)
                 }
             }
         }
-        var error = await Shares.Admin.Run(request.GroupId, mayCreate: true, work =>
-            work.Initialize([.. starts.Select(static it => (it.Key, it.Value))]));
+        var error = starts.Count == 0 ? default : await Shares.Admin.Run(
+            request.GroupId,
+            mayCreate: true,
+            work => work.Initialize([.. starts.Select(static it => (it.Key, it.Value))]));
         exchange.Respond(
             error.IsNone ? response : new() { ErrorCode = error.Code, ErrorMessage = error.Message });
     }
