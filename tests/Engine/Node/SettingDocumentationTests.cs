@@ -43,7 +43,7 @@ public sealed class SettingDocumentationTests
     [InlineData("flush.messages", false)]
     [InlineData("interval.ms", false)]
     [InlineData("num.io.threads", true)]
-    [InlineData("share.session.timeout.ms", true)]
+    [InlineData("share.session.timeout.ms", false)]
     public void A_setting_without_effect_is_documented_as_such(string name, bool isWithoutEffect) =>
         Assert.Equal(
             isWithoutEffect, SettingDocumentation.Of(name)!.EndsWith(Note, StringComparison.Ordinal));
