@@ -44,7 +44,8 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
         }
 
         // A fetch keeps the quota that it had before it waited.
-        var (user, isFetch) = (throttled.Principal.Split(':')[^1], throttled.Api == ApiKey.Fetch);
+        var user = throttled.Principal.Split(':')[^1];
+        var isFetch = throttled.Api is ApiKey.Fetch or ApiKey.ShareFetch;
         if (user == SimUsers.App && time.PlusMs(throttled.ThrottleMs) > AppThrottledUntil)
         {
             AppThrottledUntil = time.PlusMs(throttled.ThrottleMs);

@@ -87,7 +87,7 @@ internal sealed class CoverageCommand(Output output)
         {
             Add(area, [.. areas[area]]);
         }
-        Add("the first six", [.. EngineAreas.Core.SelectMany(area => areas[area])]);
+        Add("the core areas", [.. EngineAreas.Core.SelectMany(area => areas[area])]);
         Add("all", branches);
         output.WriteLine(string.Join('\n', table.Lines().Prepend("")));
 
