@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
-using Testbed.Wire;
 
 namespace Testbed.Client;
 
@@ -26,8 +25,11 @@ public sealed class ShareConsumer
 
     public ShareConsumer(ClusterClient cluster, ShareOptions options)
     {
-        ArgumentException.ThrowIfNullOrEmpty(options.GroupId);
-        ArgumentOutOfRangeException.ThrowIfLessThan(options.PollRecordsMax, 1);
+        if (options is { GroupId: null or "" } or { PollRecordsMax: < 1 })
+        {
+            throw new ArgumentException("give a GroupId, and a PollRecordsMax above 0", nameof(options));
+        }
+
         (_cluster, _shard, _options) = (cluster, cluster.Shard, options);
         _news = new WaitList(_shard);
         _membership = new ShareHeartbeatSender(cluster, options, _news.WakeAll);
@@ -50,7 +52,11 @@ public sealed class ShareConsumer
     /// </summary>
     public void Subscribe(IReadOnlyList<string> topics)
     {
-        ArgumentOutOfRangeException.ThrowIfZero(topics.Count);
+        if (topics.Count == 0)
+        {
+            throw new ArgumentException("name at least one topic", nameof(topics));
+        }
+
         _membership.Subscribe([.. new SortedSet<string>(topics, StringComparer.Ordinal)]);
         _news.WakeAll();
     }
@@ -98,7 +104,8 @@ public sealed class ShareConsumer
             throw new InvalidOperationException("set ShareOptions.IsExplicit to renew locks");
         }
 
-        var delivery = record.Delivery ?? throw new ArgumentException("no poll has returned this record");
+        var delivery = record.Delivery
+            ?? throw new ArgumentException("no poll has returned this record", nameof(record));
         _fetcher.Track(delivery.Session);
         return !_isClosed && delivery.Acknowledge(record.Index, type);
     }
