@@ -37,7 +37,8 @@ internal sealed class ShareAdminChecks
         switch (request, response)
         {
             case (AlterShareGroupOffsetsRequest { Topics: [{ Partitions: [var asked] }] },
-                AlterShareGroupOffsetsResponse { Responses: [{ Partitions: [{ ErrorCode: 0 }] } topic] }):
+                AlterShareGroupOffsetsResponse { Responses: [{ Partitions: [var told] } topic] })
+                when told.ErrorCode == ErrorCode.None:
                 Changed([KeyOf(topic.TopicId, asked.PartitionIndex)], it => it?.Start == asked.StartOffset);
                 break;
             case (_, DeleteShareGroupOffsetsResponse { Responses: [{ ErrorCode: ErrorCode.None } topic] }):

@@ -5,7 +5,6 @@ using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Node.Controller;
 using Testbed.Node.Coordinators;
-using Testbed.Node.Followers;
 using Testbed.Node.Replication;
 using Testbed.Node.Requests;
 using Testbed.Node.Shares;

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
+using Testbed.Node.Controller;
 using Testbed.Node.Shares;
 using Testbed.Wire;
 
@@ -16,7 +17,7 @@ internal sealed record StoredShare(int StateEpoch, int LeaderEpoch, long Start, 
         new StoredShare(state.StateEpoch, state.LeaderEpoch, state.StartOffset, 0).With(state);
 
     public bool IsDone(long offset) =>
-        offset < Start || Records.GetValueOrDefault(offset).State != DeliveryState.Available;
+        offset < Start || Records.Find(offset).State != DeliveryState.Available;
 
     public bool HasRecordsOf(StoredShare other) =>
         (StateEpoch, Start) == (other.StateEpoch, other.Start) && Records.SequenceEqual(other.Records);

@@ -1,8 +1,5 @@
-using System.Collections.Generic;
-using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
-using Testbed.Sim.Plans;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 

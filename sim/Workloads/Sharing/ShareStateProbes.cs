@@ -1,7 +1,6 @@
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Shares;
-using Testbed.Sim.Plans;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
