@@ -243,7 +243,8 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
         var writers = history.Ledgers.FindAll(
             it => (it.Loaded.StateEpoch, it.Loaded.LeaderEpoch) == (given.StateEpoch, given.LeaderEpoch));
         var stored = history.Latest;
-        broker.Same(SharePromises.State, $"{key}: a write's epoch", decided.State.StateEpoch, given.StateEpoch);
+        broker.Same(
+            SharePromises.State, $"{key}: a write's epoch", decided.State.StateEpoch, given.StateEpoch);
         if (writers.Count == 0 || stored is not { Start: >= 0 } || stored.StateEpoch != given.StateEpoch)
         {
             var leader = _brokers.Values.Select(it => it.Find(key))
