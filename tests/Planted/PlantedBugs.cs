@@ -25,7 +25,7 @@ internal static class PlantedBugs
     private static IReadOnlyList<PlantedBug> OfCluster =>
     [
         .. PlantedQuorumBugs.All, .. PlantedReplicationBugs.All, .. PlantedGroupBugs.All,
-        .. PlantedCoordinatorBugs.All, .. PlantedStreamsBugs.All,
+        .. PlantedCoordinatorBugs.All, .. PlantedStreamsBugs.All, .. PlantedShareBugs.All,
         .. PlantedTransactionBugs.All, .. PlantedSecurityBugs.All, .. PlantedRequestBugs.All,
         .. PlantedShardBugs.All, .. PlantedRegistryBugs.All,
         .. PlantedStrictBugs.All,

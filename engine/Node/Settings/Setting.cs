@@ -35,7 +35,7 @@ internal static class Setting
         StreamsOverride = new(list);
         ShareOverride = new(list);
         GroupOverride = new(list);
-        GroupTable = list.ToTable(IgnoredCoordinatorSettings.OfGroups);
+        GroupTable = list.ToTable();
 
         list = new SettingList(areAllDynamic: true);
         ClientMetrics = new(list);

@@ -9,10 +9,6 @@ internal static class IgnoredCoordinatorSettings
         OtherCoordinators(list);
     }
 
-    public static void OfGroups(SettingList list)
-    {
-    }
-
     private static void ShareGroups(SettingList list)
     {
         list.List("group.share.assignors", "simple")
