@@ -31,7 +31,8 @@ internal static class ApiTable
     public static IApiRow[] Rows =>
     [
         .. OfRecords, .. OfLookups, .. OfGroups, .. OfTransactions, .. OfTopics, .. OfReplicas,
-        .. OfSettings, .. OfTelemetry, .. OfSecurity, .. OfNodes, .. OfQuorum, .. OfShares, .. OfStreamsGroups,
+        .. OfSettings, .. OfTelemetry, .. OfSecurity, .. OfNodes, .. OfQuorum,
+        .. OfShares, .. OfStreamsGroups,
     ];
 
     private static IApiRow[] OfRecords =>

@@ -57,6 +57,8 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorPartition, IDeadl
 
     public IGroupTopics Topics { get; }
 
+    Offset IGroupHost.LogEnd => _partition.Log.EndOffset;
+
     public ICoordinatorWatcher? Watcher => ICoordinatorWatcher.Of(_shard);
 
     /// <summary>

@@ -18,6 +18,9 @@ public interface IGroupHost
 
     IGroupTopics Topics { get; }
 
+    /// <summary>The end offset of the groups' partition.</summary>
+    internal Offset LogEnd => Offset.Zero;
+
     /// <summary>Returns the current settings of a consumer group, which can change at run time.</summary>
     ConsumerGroupConfig ConfigOf(string groupId);
 

@@ -62,6 +62,10 @@ internal sealed class ShareStateTable(
             return refusal;
         }
         var entry = _entries[key];
+        if (change.StateEpoch > entry.State.StateEpoch)
+        {
+            return new(ErrorCode.FencedStateEpoch, $"the state of epoch {change.StateEpoch} was deleted");
+        }
         if (change.Ranges.Any(static it => it.First < 0 || it.End <= it.First)
             || change.Ranges.Count + entry.State.Ranges.Count > RangesMax)
         {

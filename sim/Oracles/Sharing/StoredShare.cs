@@ -62,8 +62,9 @@ internal sealed record StoredShare(int StateEpoch, int LeaderEpoch, long Start, 
                 ? old
                 : new(
                     call.StateEpoch, old?.LeaderEpoch ?? 0, call.StartOffset, call.StartOffset < 0 ? -1 : 0)),
+        _ when call.StateEpoch > old!.StateEpoch => (ErrorCode.FencedStateEpoch, old),
         _ when call.Ranges.Any(static it => it.First < 0 || it.Count <= 0) => (ErrorCode.InvalidRequest, old),
-        _ => (ErrorCode.None, old!.With(call with { LeaderEpoch = old.LeaderEpoch })),
+        _ => (ErrorCode.None, old.With(call with { LeaderEpoch = old.LeaderEpoch })),
     };
 
     public override string ToString() =>

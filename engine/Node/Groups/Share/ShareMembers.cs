@@ -13,6 +13,8 @@ namespace Testbed.Node.Groups;
 /// </summary>
 internal sealed class ShareMembers(string id, IGroupHost host) : IHeartbeatMembers
 {
+    private const int FirstEpochMax = 1_000_000;
+
     private readonly ConsumerSessions _sessions = new();
 
     public ShareGroup Group { get; } = new(id);
@@ -58,9 +60,15 @@ internal sealed class ShareMembers(string id, IGroupHost host) : IHeartbeatMembe
         ? $"there is no share group '{id}'"
         : $"Group {id} is not a share group, but a {other.Members.GroupType} group. Use another group.id");
 
-    /// <summary>Writes the records of a new group, which has epoch 1 as in Kafka.</summary>
+    /// <summary>
+    /// Writes the records of a new group. Each epoch takes a record, so an epoch that follows the log's end
+    /// differs from those of a deleted group with this id. That fences leaders which still have its state.
+    /// </summary>
     public void Create() => Change(changes =>
-        changes.Add([ShareGroupRecords.Epoch(id, 1, 0), ShareGroupRecords.AssignmentEpoch(id, 1, 0)]));
+    {
+        var epoch = 1 + (int)(host.LogEnd.Value % FirstEpochMax);
+        changes.Add([ShareGroupRecords.Epoch(id, epoch, 0), ShareGroupRecords.AssignmentEpoch(id, epoch, 0)]);
+    });
 
     /// <summary>Responds once the member's records are committed.</summary>
     public void Heartbeat(HeartbeatCommand request, Action<HeartbeatResult> reply)

@@ -85,6 +85,20 @@ public sealed class ShareRequestTests
     }
 
     [Fact]
+    public void A_session_of_a_deleted_group_does_not_change_a_new_group_with_its_id()
+    {
+        Produce();
+        Fetch("a");
+        Ask<ShareGroupHeartbeatResponse>(
+            new ShareGroupHeartbeatRequest { GroupId = "g", MemberId = "a", MemberEpoch = -1 }, 1);
+        Ask<DeleteGroupsResponse>(new DeleteGroupsRequest { GroupsNames = ["g"] }, 2);
+        Join("b");
+        _bench.RunForMs(3_000);    // the old lock expires
+
+        Assert.Equal("", Acquired(Fetch("b")));
+    }
+
+    [Fact]
     public void A_fetch_waits_for_its_minimum_of_bytes()
     {
         Produce();
