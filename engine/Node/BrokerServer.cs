@@ -40,6 +40,8 @@ internal sealed class BrokerServer(NodeContext node)
 
     public RegistryService? Registry => IsServing ? _parts!.Registry : null;
 
+    public int ShareSessionCount => _parts?.Shares.Sessions.Count ?? 0;
+
     public IEnumerable<(ShareKey, ShareState)> Shares => _parts?.Shares.Coordinator.States ?? [];
 
     /// <summary>The reason why the broker does not serve its partitions; null if it does.</summary>

@@ -82,6 +82,7 @@ public sealed class Node
         Replicas = isComplete ? [.. Partitions.All.Select(ReplicaStatus.Of)] : [],
         Directories = [.. _directories.Select(DirectoryStatus.Of)],
         Groups = isComplete && _broker is not null ? [.. _broker.Groups] : [],
+        ShareSessionCount = _broker?.ShareSessionCount ?? 0,
         Shares = isComplete && _broker is not null ? [.. _broker.Shares] : [],
     };
 

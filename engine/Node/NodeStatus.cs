@@ -45,6 +45,8 @@ public sealed record NodeStatus
     /// <summary>The groups that this broker coordinates.</summary>
     public IReadOnlyList<GroupStatus> Groups { get; init; } = [];
 
+    internal int ShareSessionCount { get; init; }
+
     /// <summary>The share partitions whose state this broker stores.</summary>
     internal IReadOnlyList<(ShareKey Key, ShareState State)> Shares { get; init; } = [];
 }

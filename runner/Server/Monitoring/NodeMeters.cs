@@ -99,6 +99,7 @@ internal sealed class NodeMeters
                 ("consumergroup", one.Id),
                 ("topic", committed.Partition.Topic),
                 ("partition", committed.Partition.Partition)));
+        Gauge("testbed.share.sessions", "Open share sessions.", static it => it.Status.ShareSessionCount);
         OfShares("start.offset", "The start offset of a share partition.", static it => it.StartOffset);
         OfShares("complete.records", "Complete records from a share partition's start offset on.",
             static it => int.Max(0, it.CompleteCount));

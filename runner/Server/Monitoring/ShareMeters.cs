@@ -6,12 +6,11 @@ using Testbed.Node.Shares;
 
 namespace Testbed.Runner.Monitoring;
 
-/// <summary>Counts the events of share sessions and locks. Only the shard's thread writes.</summary>
+/// <summary>Counts acknowledgements and expired locks. Only the shard's thread writes.</summary>
 internal sealed class ShareMeters
 {
     private readonly long[] _verdicts = new long[(int)ShareVerdict.Renew + 1];
     private long _expiredLocks;
-    private long _sessions;
 
     public ShareMeters(Meter meter)
     {
@@ -21,7 +20,6 @@ internal sealed class ShareMeters
             description: "Records that members of share groups have acknowledged.");
         meter.CreateObservableCounter(
             "testbed.share.locks.expired", () => _expiredLocks, description: "Records whose lock expired.");
-        meter.CreateObservableGauge("testbed.share.sessions", () => _sessions, description: "Open sessions.");
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]    // only one case remains for each type
@@ -38,12 +36,6 @@ internal sealed class ShareMeters
                 break;
             case ShareLocksExpired it:
                 _expiredLocks += it.Count;
-                break;
-            case ShareSessionOpened:
-                _sessions++;
-                break;
-            case ShareSessionClosed:
-                _sessions--;
                 break;
         }
     }

@@ -21,6 +21,8 @@ internal sealed class ShareSessions(NodeContext node, ShareStateClient states) :
     private int _sessionCount;
     private long _entryCount;    // the partitions of all sessions
 
+    public int Count => _sessionCount;
+
     public static string? ProblemOfIds(string? group, string? member) =>
         string.IsNullOrWhiteSpace(group) ? "GroupId must not be empty; set group.id"
         : member?.Length is > 0 and <= MemberIdMaxLength ? null
