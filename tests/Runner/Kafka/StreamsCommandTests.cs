@@ -21,7 +21,7 @@ public sealed class StreamsCommandTests(OwnCluster cluster) : IClassFixture<OwnC
         Assert.Equal(
             [
                 "GROUP           MEMBER          PROCESS         CLIENT-ID       ASSIGNMENTS",
-                "app             m               p               testbed         ACTIVE: 0:[0,1]; 1:[0,1];",
+                "app             m               p               testbed-cli     ACTIVE: 0:[0,1]; 1:[0,1];",
             ],
             (await cluster.Succeed($"{command} --describe --members")).Lines.Select(it => it.TrimEnd()));
         Assert.Matches(
