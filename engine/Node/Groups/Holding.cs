@@ -29,7 +29,7 @@ internal sealed record Holding<T>(
     /// Validates the epoch of a heartbeat. The previous epoch is accepted if the member owns only assigned
     /// items, because the member may have missed the last response.
     /// </summary>
-    public bool Accepts(int epoch, IReadOnlySet<T>? owned) =>
+    public bool Accepts(int epoch, SortedSet<T>? owned) =>
         epoch == Epoch
         || (epoch == PreviousEpoch && epoch < Epoch && owned is not null && owned.All(Assigned.ContainsKey));
 

@@ -53,7 +53,7 @@ internal sealed class DerivedCounts
     /// <summary>Returns 0 for a topic to which no path leads.</summary>
     public int Of(string topic) => _counts.GetValueOrDefault(topic);
 
-    public int TasksOf(Subtopology subtopology) => StreamsTopology.InputsOf(subtopology).Max(Of);
+    public int TasksOf(Subtopology subtopology) => StreamsTopology.InputsOf(subtopology).Select(Of).Max();
 
     /// <summary>
     /// Adapts derived counts to the topics with which they are joined. If all joined counts are derived,
@@ -65,7 +65,7 @@ internal sealed class DerivedCounts
         {
             var count = joined.Find(_given.Contains) is { } given ? Of(given)
                 : _fixedCounts.Count == 1 ? _fixedCounts.Min
-                : joined.Max(Of);
+                : joined.Select(Of).Max();
             foreach (var topic in joined.Where(it => !_given.Contains(it)))
             {
                 _counts[topic] = count;
