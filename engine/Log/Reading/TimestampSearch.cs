@@ -11,6 +11,9 @@ namespace Testbed.Log;
 /// </summary>
 internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoader loader)
 {
+    /// <summary>A log that has closed during the search has no segments, but may have the record.</summary>
+    private TimeSearchResult NotFound => new(store.HasActive ? IoStatus.Ok : IoStatus.Failed, null);
+
     /// <summary>
     /// The first record in [start, bound) with a timestamp of at least <paramref name="timestampMs"/>.
     /// </summary>
@@ -28,7 +31,7 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
             }
             segment = store.SegmentOf(segment.EndOffset);
         }
-        return TimeSearchResult.Nothing;
+        return NotFound;
     }
 
     /// <summary>The first of the records in [start, bound) with the largest timestamp.</summary>
@@ -76,7 +79,7 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
         }
         if (latestMs < 0)
         {
-            return TimeSearchResult.Nothing;
+            return NotFound;
         }
         var found = await First(latestMs, Offset.Max(start, latestBase), bound);
         return found == TimeSearchResult.Nothing ? null : found;
