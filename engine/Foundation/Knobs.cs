@@ -119,6 +119,9 @@ internal sealed class Knobs(IKnobChoice choice)
 
     public int SnapshotRecordsPerBatch { get; } = choice.Of(1000, 1, 5);
 
+    /// <summary>1 if nodes send their own requests to the controller as Kafka's nodes do.</summary>
+    public int AsksWithoutEnvelope { get; } = choice.Of(0, 1, 1);
+
     public int ElectionsPerStep { get; } = choice.Of(Limits.ElectionsPerStep, 1, 2);
 
     /// <summary>

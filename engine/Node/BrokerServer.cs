@@ -81,7 +81,8 @@ internal sealed class BrokerServer(NodeContext node)
             ControllerAwaited = _server!.RefuseWhileWaiting,
         };
         _partitions = new PartitionLifecycle(node, controller, storage.Directories);
-        if (await _membership.Register(storage.PreviousEpoch) is { } problem)
+        var rejection = await _membership.Register(storage.PreviousEpoch);
+        if ((rejection ?? UnservedData.OfTopics(node.Image)) is { } problem)
         {
             return problem;
         }

@@ -57,6 +57,8 @@ public sealed class Node
 
     internal Authorizer? Authorizer => _context.Security.Authorizer;
 
+    private string? Unserved => UnservedData.OfFeatures(Metadata.Image);
+
     /// <summary>Describes the node's state. The time is proportional to its replicas and offsets.</summary>
     /// <param name="isComplete">False to leave out the replicas and the groups.</param>
     public NodeStatus Describe(bool isComplete) => new()
@@ -144,9 +146,10 @@ public sealed class Node
     /// </summary>
     public async EngineTask<string> WaitForFatalError()
     {
-        if (await Metadata.Until(() => _broker is { IsReplaced: true }))
+        if (await Metadata.Until(() => _broker is { IsReplaced: true } || Unserved is not null))
         {
-            return $"another process has registered as broker {_context.Settings.NodeId}, with copies of the "
+            return Unserved
+                ?? $"another process has registered as broker {_context.Settings.NodeId}, with copies of the "
                 + "same log directories; give one of them another node.id and empty directories";
         }
         if (_controller is not null && _quorum!.Voters.Count == 1)

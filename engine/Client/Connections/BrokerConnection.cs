@@ -225,7 +225,7 @@ public sealed class BrokerConnection : IConnectionHost, IChannelOwner, IDeadline
     private void SendNow(PendingRequest request)
     {
         if (!Versions!.TryPick(request.Request.ApiKey, request.Terms.VersionMax, out var version)
-            || version < request.Terms.VersionMin)
+            || version < request.Terms.VersionMin || request.Terms.Suits?.Invoke(Versions) == false)
         {
             _deadlines.Remove(request.Deadline);
             request.Fail(RequestStatus.Unsupported, default);

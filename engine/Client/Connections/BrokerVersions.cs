@@ -18,7 +18,12 @@ public sealed class BrokerVersions
         {
             _ranges[api.ApiKey] = (api.MinVersion, api.MaxVersion);
         }
+        MetadataVersionMax =
+            response.SupportedFeatures.Find(static it => it.Name == "metadata.version")?.MaxVersion ?? 0;
     }
+
+    /// <summary>The highest metadata.version that the node supports; 0 with ZooKeeper.</summary>
+    internal short MetadataVersionMax { get; }
 
     /// <summary>
     /// True when the broker answers a throttled client at once and then stops reading from it (KIP-219).

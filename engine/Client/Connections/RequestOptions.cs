@@ -1,3 +1,5 @@
+using System;
+
 namespace Testbed.Client;
 
 /// <summary>The options for sending one request: its timeout and allowed API versions.</summary>
@@ -24,4 +26,9 @@ public readonly record struct RequestOptions(
     /// <see cref="RequestOutcome{TResponse}.Buffer"/>.
     /// </summary>
     public bool BorrowsBuffer { get; init; }
+
+    /// <summary>
+    /// If this returns false for the connected node, the request fails unsent as unsupported.
+    /// </summary>
+    internal Func<BrokerVersions, bool>? Suits { get; init; }
 }

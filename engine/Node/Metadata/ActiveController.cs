@@ -162,6 +162,10 @@ public sealed class ActiveController : IMetadataWatcher, IWork
                 _core.Sessions.End(_self.Id);    // this node's previous incarnation is dead
             }
         }
+        if (_metadata.Transaction.IsOpen)
+        {
+            _ = Decide(AbortTransaction);
+        }
         if (_core.Image.FeatureLevel(Features.MetadataVersion) == 0)
         {
             _ = Decide(Bootstrap);
@@ -250,6 +254,12 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     {
         _shard.Cancel(_timer);
         _timer = _shard.SetTimer(due, this, _epoch.Value);
+    }
+
+    private static string AbortTransaction(ControllerCore core, MetadataDraft draft)
+    {
+        draft.Add(new AbortTransactionRecord { Reason = "the controller has changed" });
+        return "";
     }
 
     private string Fence(ControllerCore core, MetadataDraft draft)

@@ -29,6 +29,8 @@ public sealed class ClusterMetadata(IShard shard) : IMetadataListener
     /// <summary>The error that stopped metadata updates on this node; null if there is none.</summary>
     public string? Problem { get; private set; }
 
+    internal MetadataTransaction Transaction { get; private set; } = new();
+
     public void Watch(IMetadataWatcher watcher) => _watchers.Add(watcher);
 
     /// <summary>
@@ -53,7 +55,7 @@ public sealed class ClusterMetadata(IShard shard) : IMetadataListener
         }
         var topics = new SortedSet<Uuid>();
         AddAll(topics);
-        Image = new MetadataImage();
+        (Image, Transaction) = (new(), new());
         Apply(end, records);
         AddAll(topics);
         Tell(topics);
@@ -63,8 +65,9 @@ public sealed class ClusterMetadata(IShard shard) : IMetadataListener
     {
         if (Problem is null)    // batches read before a failure may still arrive
         {
-            Apply(end, records);
-            Tell(TouchedTopics.Of(records, Image));
+            var effective = Transaction.Take(records);
+            Apply(end, effective);
+            Tell(TouchedTopics.Of(effective, Image));
         }
     }
 

@@ -110,9 +110,22 @@ public sealed class ControllerLink : IMetadataWatcher
             return null;
         }
         var attemptMaxMs = isForwarded ? ForwardedAttemptMaxMs : AttemptMaxMs;
-        var terms = new RequestOptions(Math.Clamp(deadline.MsSince(_shard.Now), 1, attemptMaxMs));
+        // A new connection guesses Testbed. If that is wrong, nothing is sent, and the next attempt knows.
+        var isKafka = connection.Versions is { } known && KafkaControllers.IsKafka(known);
+        var terms = new RequestOptions(Math.Clamp(deadline.MsSince(_shard.Now), 1, attemptMaxMs))
+        {
+            Suits = node => KafkaControllers.IsKafka(node) == isKafka,
+        };
+        if (!isForwarded && (isKafka || _shard.Knobs.AsksWithoutEnvelope > 0))
+        {
+            return await KafkaControllers.Ask(connection, request, terms);
+        }
         var outcome = await connection.Send<EnvelopeResponse>(
-            Envelopes.Wrap(_shard.Buffers, request, access), terms);
+            Envelopes.Wrap(_shard.Buffers, request, access, isKafka), terms);
+        if (outcome.Response?.ErrorCode == ErrorCode.UnsupportedVersion)
+        {
+            return ErrorResponses.To(request, access.Version, ErrorCode.UnsupportedVersion);
+        }
         return outcome.TryResponse(out var envelope) && envelope.ErrorCode == ErrorCode.None
             ? Envelopes.Unwrap(request.ApiKey, envelope, Envelopes.VersionOf(request.ApiKey, access))
             : null;
@@ -133,6 +146,7 @@ public sealed class ControllerLink : IMetadataWatcher
             // With the clients' timeout, a handshake that a power cut interrupts would outlast the session.
             var options = new ConnectionOptions
             {
+                ClientId = Envelopes.TestbedClientId,
                 Security = _quorum.Security,
                 SetupTimeoutMs = AttemptMaxMs,
             };

@@ -2,6 +2,7 @@ using System;
 using System.Text;
 using Testbed.Foundation;
 using Testbed.Node.Authorization;
+using Testbed.Node.Settings;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -11,15 +12,22 @@ namespace Testbed.Node.Metadata;
 /// Wraps and unwraps messages that are forwarded to the controller (KIP-590). An envelope contains the header
 /// and body of a message, without the size prefix.
 /// </summary>
+/// <remarks>
+/// The client's host is text between Testbed's nodes, because released controllers read only that. To and
+/// from Kafka it is 4 or 16 bytes. A wrong form would let a request pass an ACL that denies its host.
+/// </remarks>
 internal static class Envelopes
 {
+    /// <summary>The client id of envelopes from Testbed. Kafka's brokers use their node id.</summary>
+    public const string TestbedClientId = "testbed";
+
     private const int FrameSizeBytes = 4;
 
     /// <summary>
     /// Wraps a request with the identity of its sender. A client's request keeps its API version, because
-    /// another version may lack fields that the client set. The host travels as text.
+    /// another version may lack fields that the client set.
     /// </summary>
-    public static EnvelopeRequest Wrap(IBuffers buffers, IRequest request, RequestAccess access)
+    public static EnvelopeRequest Wrap(IBuffers buffers, IRequest request, RequestAccess access, bool toKafka)
     {
         var header = new RequestHeader { ClientId = access.ClientId ?? "" };
         var version = VersionOf(request.ApiKey, access);
@@ -36,7 +44,9 @@ internal static class Envelopes
                 Name = who.User,
                 TokenAuthenticated = who.IsByToken,
             };
-            envelope.ClientHostAddress = Encoding.UTF8.GetBytes(who.Host);
+            envelope.ClientHostAddress = toKafka
+                ? IpSyntax.BytesOf(who.Host)
+                : Encoding.UTF8.GetBytes(who.Host);
             envelope.RequestPrincipal = Written(buffers, writer =>
             {
                 writer.BeginFrame();
@@ -49,25 +59,22 @@ internal static class Envelopes
     }
 
     /// <summary>Returns the inner request; null if its API or version is unsupported.</summary>
-    public static IRequest? Unwrap(
-        EnvelopeRequest envelope, Authorizer? authorizer, long entriesMax, out RequestAccess access)
+    public static IRequest? Unwrap(EnvelopeRequest envelope, long entriesMax, out RequestHeader header)
     {
         var reader = new WireReader(envelope.RequestData) { EntriesMax = entriesMax };
-        var header = RequestFrame.ReadHeader(ref reader);
-        var (key, version, who) = (header.RequestApiKey, header.RequestApiVersion, SenderOf(envelope));
-        access =
-            new RequestAccess(who is null ? null : authorizer, who, (ApiKey)key, version, header.ClientId);
+        header = RequestFrame.ReadHeader(ref reader);
+        var (key, version) = (header.RequestApiKey, header.RequestApiVersion);
         return ApiCatalogue.TryFind(key, out var api) && api.Has(version)
             ? ApiCatalogue.ReadRequest(api.Key, ref reader, version)
             : null;
     }
 
-    /// <summary>Wraps a response, which must use the version of the inner request.</summary>
-    public static EnvelopeResponse Wrap(IShard shard, IResponse response, short version) => new()
+    /// <summary>Wraps a response with the version and the correlation id of the inner request.</summary>
+    public static EnvelopeResponse Wrap(IShard shard, IResponse response, RequestHeader header) => new()
     {
         ResponseData = Written(
             shard.Buffers,
-            writer => ResponseFrame.Write(writer, 0, response, version),
+            writer => ResponseFrame.Write(writer, header.CorrelationId, response, header.RequestApiVersion),
             shard.Memory.ResponseBytes / 2),
     };
 
@@ -84,7 +91,8 @@ internal static class Envelopes
     public static short VersionOf(ApiKey api, in RequestAccess access) =>
         access.Who is null ? ApiCatalogue.Of(api).HighestStableVersion : access.Version;
 
-    private static Requester? SenderOf(EnvelopeRequest envelope)
+    /// <summary>Returns the client of a forwarded request; null for a node's own request.</summary>
+    public static Requester? SenderOf(EnvelopeRequest envelope, string? forwarder)
     {
         if (envelope.RequestPrincipal is not { } bytes)
         {
@@ -94,7 +102,9 @@ internal static class Envelopes
         var principal = reader.ReadInt16() == 0
             ? DefaultPrincipalData.Read(ref reader, 0)
             : throw reader.Malformed(MalformedReason.UnknownFrame);
-        var host = Encoding.UTF8.GetString(envelope.ClientHostAddress.Span);
+        var address = envelope.ClientHostAddress.ToArray();
+        var host = (forwarder == TestbedClientId ? null : IpSyntax.TextOf(address))
+            ?? Encoding.UTF8.GetString(address);
         return new($"{principal.Type}:{principal.Name}", host) { IsByToken = principal.TokenAuthenticated };
     }
 

@@ -63,9 +63,9 @@ internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
 
     private void Take()
     {
-        if (_metadata.Problem is not null)
+        if (_metadata.Problem is not null || _metadata.Transaction.IsOpen)
         {
-            return;    // the image lacks the batches since the failure, but the snapshot would claim them
+            return;    // the image lacks the latest batches, but the snapshot would claim them
         }
         _bytesBefore = _quorum.CommittedBytes;
         var records = ImageRecords.Of(_metadata.Image).ToList();

@@ -33,6 +33,21 @@ internal static class IpSyntax
             .Select(static group => group.TrimStart('0').PadLeft(1, '0').ToLowerInvariant()));
     }
 
+    /// <summary>Returns the 4 or 16 bytes of a peer's address; none if the text is no such address.</summary>
+    public static byte[] BytesOf(string canonical) =>
+        IsVersion4(canonical, 4) ? [.. canonical.Split('.').Select(static it => Convert.ToByte(it, 10))]
+        : canonical.Split(':') is { Length: GroupCount } groups && groups.All(IsGroup)
+            ? Convert.FromHexString(string.Concat(groups.Select(static it => it.PadLeft(4, '0'))))
+        : [];
+
+    /// <summary>Returns the canonical text of 4 or 16 bytes; null for another length.</summary>
+    public static string? TextOf(byte[] address) => address.Length switch
+    {
+        4 => string.Join('.', address.Select(static it => $"{it}")),
+        2 * GroupCount => Canonical(string.Join(':', address.Chunk(2).Select(Convert.ToHexString))),
+        _ => null,
+    };
+
     /// <summary>
     /// With fewer than four numbers, the last fills the remaining bytes, so 10.1 is 10.0.0.1.
     /// </summary>

@@ -13,6 +13,7 @@ namespace Testbed.Sim.Oracles;
 /// <summary>
 /// Checks what follows from controller.quorum.fetch.timeout.ms. A leader without fetches from a majority
 /// resigns, a follower gives up a silent leader, and a node with a live leader grants no pre-vote (KIP-996).
+/// A new leader reports no high watermark before it knows the current one.
 /// </summary>
 internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances) : IOracle
 {
@@ -64,6 +65,12 @@ internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances
             && quorum.Leader == call.Node && !disturbances.HasHadDiskFault)
         {
             Fail(call.Node, "the leader has stopped without resigning");
+        }
+        if (response is FetchResponse { Responses: [{ Partitions: [{ HighWatermark: >= 0 and var told }] }] }
+            && call is { Request: FetchRequest { Topics: [{ Partitions: [var asked] }] }, Errors: [] }
+            && call.Exchange.Policy.IsOfController && cluster.Has(call.Sender) && told < asked.HighWatermark)
+        {
+            Fail(call.Node, $"the leader lowers the high watermark of node {call.Sender} to {told}");
         }
         if (response is VoteResponse { Topics: [{ Partitions: [{ VoteGranted: true }] }] }
             && call.Request is VoteRequest { Topics: [{ Partitions: [{ PreVote: true }] }] }

@@ -6,8 +6,7 @@ namespace Testbed.Node.Controller;
 
 /// <summary>
 /// Applies every record type of metadata.version 4.3 to a metadata image. It deliberately ignores
-/// ZkMigrationState (there is no ZooKeeper) and NoOp. Metadata transaction markers are ignored too, so the
-/// records of an aborted transaction are not rolled back.
+/// ZkMigrationState (there is no ZooKeeper) and NoOp. The caller resolves metadata transactions.
 /// </summary>
 public static class MetadataReplay
 {

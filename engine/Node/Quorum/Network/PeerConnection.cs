@@ -12,6 +12,10 @@ namespace Testbed.Node.Quorum;
 /// closes or the oldest request times out, all pending requests fail, and the next request needs a new
 /// instance. With SASL, requests wait for the login.
 /// </summary>
+/// <remarks>
+/// Requests use the newest versions, because asking first would delay each election. An older peer closes the
+/// connection, and the following connections then begin with ApiVersions.
+/// </remarks>
 internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadlineSink<PeerRequest>
 {
     private const int ResponseMaxBytes = 64 * 1024 * 1024;
@@ -25,7 +29,9 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     private readonly Queue<PeerRequest> _open = new();    // oldest first; sent once connected
     private readonly NetworkAddress _address;
     private readonly SaslLogin? _login;
-    private PeerRequest? _loginStep;    // the login's request in flight
+    private PeerRequest? _loginStep;    // the login's or negotiation's request in flight
+    private BrokerVersions? _versions;
+    private bool _isAnswered;
     private IConnection? _connection;
     private int _asked;
 
@@ -44,6 +50,9 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     }
 
     public bool HasEnded { get; private set; }
+
+    /// <summary>Whether the peer may be older, so that versions must be negotiated.</summary>
+    public bool DoubtsVersions { get; set; }
 
     /// <summary>
     /// Whether the connection takes more requests. Closes it if its session is about to expire.
@@ -77,7 +86,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
             connection.Close(CloseReason.Timeout);
             return this;
         }
-        Continue(_login?.Begin());
+        Continue(DoubtsVersions ? new ApiVersionsRequest() : _login?.Begin());
         return this;
     }
 
@@ -116,6 +125,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
         {
             _shard.Trace.Emit(new LoginFailed(_address, problem));
         }
+        DoubtsVersions |= reason == CloseReason.Remote && !_isAnswered;
         _frames.Release();
         End();
     }
@@ -143,6 +153,12 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     /// </summary>
     private void Send(PeerRequest pending)
     {
+        // An older Vote would turn a pre-vote into a vote, so such a peer must keep refusing the request.
+        if (pending.Call is not VoteCall { IsPreVote: true } && _versions is not null
+            && _versions.TryPick(pending.Request.ApiKey, pending.Version, out var common))
+        {
+            pending.Version = common;
+        }
         pending.Deadline = _deadlines.Add(_shard.Now.PlusMs(_timeoutMs), pending);
         var header = new RequestHeader { CorrelationId = pending.CorrelationId, ClientId = "quorum" };
         RequestFrame.Write(_writer, header, pending.Request, pending.Version);
@@ -168,10 +184,12 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
         if (pending.Call is null)
         {
             _deadlines.Remove(pending.Deadline);
-            Continue(_login!.OnResponse(response));
+            _versions = response is ApiVersionsResponse versions ? new BrokerVersions(versions) : _versions;
+            Continue(response is ApiVersionsResponse ? _login?.Begin() : _login!.OnResponse(response));
             return;
         }
         var result = QuorumWire.Read(response);
+        _isAnswered = true;
         _open.Dequeue();
         _deadlines.Remove(pending.Deadline);
         _taker.OnResponse(pending.Call, result);
@@ -198,16 +216,12 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
 /// <summary>A request to another replica that has no response yet.</summary>
 internal sealed class PeerRequest(QuorumCall? call, IRequest request)
 {
-    /// <summary>Null for a request of the SASL login.</summary>
+    /// <summary>Null for a request that sets up the connection.</summary>
     public QuorumCall? Call => call;
 
     public IRequest Request => request;
 
-    /// <summary>
-    /// The highest stable API version. It is not negotiated, because all replicas of a quorum run the same
-    /// implementation.
-    /// </summary>
-    public short Version { get; init; } = ApiCatalogue.Of(request.ApiKey).HighestStableVersion;
+    public short Version { get; set; } = ApiCatalogue.Of(request.ApiKey).HighestStableVersion;
 
     public int CorrelationId { get; set; }
 

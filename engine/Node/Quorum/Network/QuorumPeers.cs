@@ -35,7 +35,10 @@ internal sealed class QuorumPeers(
         var key = (address, call is FetchCall or FetchSnapshotCall);
         if (!_connections.TryGetValue(key, out var connection) || !connection.TryKeep())
         {
-            connection = new PeerConnection(shard, address, settings, this);
+            connection = new PeerConnection(shard, address, settings, this)
+            {
+                DoubtsVersions = connection is { DoubtsVersions: true },
+            };
             _connections[key] = connection;
         }
         connection.Ask(call is BeginQuorumEpochCall begin && voters.IsDynamic

@@ -7,7 +7,7 @@ namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
 /// Handles a request that a client or another node sends directly to a controller (KIP-919). If this node is
-/// not the active controller it closes the connection, so that the client looks for the active one.
+/// not the active controller it responds with NOT_CONTROLLER, and the request may still take effect.
 /// </summary>
 public sealed class DecisionHandler(ApiKey api, ActiveController controller) : IRequestHandler
 {
@@ -21,15 +21,7 @@ public sealed class DecisionHandler(ApiKey api, ActiveController controller) : I
         }
     }
 
-    private async EngineTask Respond(Exchange exchange, IRequest request)
-    {
-        if (await controller.Respond(request, exchange.Access) is { } response)
-        {
-            exchange.Respond(response);
-        }
-        else
-        {
-            exchange.Disconnect();
-        }
-    }
+    private async EngineTask Respond(Exchange exchange, IRequest request) => exchange.Respond(
+        await controller.Respond(request, exchange.Access)
+            ?? ErrorResponses.To(request, exchange.Version, ErrorCode.NotController));
 }

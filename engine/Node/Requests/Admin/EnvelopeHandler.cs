@@ -20,11 +20,11 @@ public sealed class EnvelopeHandler(IShard shard, ActiveController controller)
 {
     protected override void Handle(Exchange exchange, EnvelopeRequest request)
     {
-        var entriesMax = exchange.Bounds.EntriesMax;
-        if (Envelopes.Unwrap(request, exchange.Policy.Authorizer, entriesMax, out var access) is { } inner
+        var who = Envelopes.SenderOf(request, exchange.Access.ClientId);
+        if (Envelopes.Unwrap(request, exchange.Bounds.EntriesMax, out var header) is { } inner
             && controller.Takes(inner.ApiKey))
         {
-            _ = Respond(exchange, inner, access);
+            _ = Respond(exchange, inner, header, who);
         }
         else
         {
@@ -32,8 +32,12 @@ public sealed class EnvelopeHandler(IShard shard, ActiveController controller)
         }
     }
 
-    private async EngineTask Respond(Exchange exchange, IRequest request, RequestAccess access)
+    private async EngineTask Respond(
+        Exchange exchange, IRequest request, RequestHeader header, Requester? who)
     {
+        var authorizer = who is null ? null : exchange.Policy.Authorizer;
+        var access =
+            new RequestAccess(authorizer, who, request.ApiKey, header.RequestApiVersion, header.ClientId);
         var response = await controller.Respond(
             request, access, () => RequestGate.Denial(access, request, isOfController: true));
         if (response is DescribeQuorumResponse quorum)
@@ -45,7 +49,7 @@ public sealed class EnvelopeHandler(IShard shard, ActiveController controller)
         {
             envelope = response is null
                 ? new EnvelopeResponse { ErrorCode = ErrorCode.NotController }
-                : Envelopes.Wrap(shard, response, access.Version);
+                : Envelopes.Wrap(shard, response, header);
         }
         catch (Exception error)
         {

@@ -177,7 +177,7 @@ internal sealed class Leader : Role
         {
             var fetch = _waiting[i];
             if (fetch.Call.LogEnd.Start < _replica.Log.FlushedEnd
-                || fetch.Call.HighWatermark < _replica.HighWatermark
+                || fetch.Call.HighWatermark < ToldHighWatermark()
                 || _replica.Now >= fetch.Until)
             {
                 _waiting.RemoveAt(i);
@@ -223,8 +223,14 @@ internal sealed class Leader : Role
         }
     }
 
-    private QuorumFetchResponse Reply() =>
-        new(_replica.State.Epoch, _replica.Key.Node, _replica.HighWatermark);
+    private QuorumFetchResponse Reply() => new(_replica.State.Epoch, _replica.Key.Node, ToldHighWatermark());
+
+    /// <summary>
+    /// Until its first commit, a leader may know less than a follower. Kafka's followers exit if the high
+    /// watermark goes back.
+    /// </summary>
+    private Offset ToldHighWatermark() =>
+        _replica.HighWatermark > EpochStart ? _replica.HighWatermark : Offset.None;
 }
 
 /// <summary>A fetch that waits for new data, at most until <paramref name="Until"/>.</summary>
