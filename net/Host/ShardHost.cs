@@ -298,7 +298,8 @@ public sealed class ShardHost : IShard
         }
     }
 
-    private void Turn()
+    /// <summary>Runs one iteration of the loop. A boot action that never returns may call it.</summary>
+    internal void Turn()
     {
         RunQueue(NetLimits.UnitsPerTurn);
         _unitsBetweenSockets = NetLimits.UnitsBetweenSockets;

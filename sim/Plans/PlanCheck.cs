@@ -156,7 +156,7 @@ internal static class PlanCheck
                 or ProducerPlan { LingerMs: < 0 } or ProducerPlan { BurstRecords: < 0 }
                 or ProducerPlan { InFlightMax: < 1 or > 5 } or KeyedProducerPlan { RecordsPerKey: < 0 }
                 or ConsumerPlan { PartitionBytesMax: < 1 } or ConsumerPlan { FetchWaitMs: < 0 }
-                or ConsumerPlan { AsksForEndOneIn: < 0 }
+                or ConsumerPlan { AsksForEndOneIn: < 0 } or ProducerPlan { Acks: not (null or 1 or -1) }
                 or GroupMemberPlan { StayMsMax: < 1 } or GroupMemberPlan { SlowOneIn: < 0 }
                 or GroupMemberPlan { CommitsOneIn: < 1 } or GroupMemberPlan { Group: "" }
                 or GroupMemberPlan { SessionTimeoutMs: < 1 }

@@ -29,8 +29,17 @@ public record ProducerPlan : ClientPlan
     /// </summary>
     public int InFlightMax { get; init; } = 5;
 
+    /// <summary>
+    /// 1 for acks=1, without idempotence or retries; null or -1 for acks=all. Acknowledged records must
+    /// survive either way, so a plan with 1 can show what that setting loses.
+    /// </summary>
+    public int? Acks { get; init; }
+
     internal ProducerOptions Options() => new()
     {
+        Acks = Acks == 1 ? Client.Acks.Leader : Client.Acks.All,
+        IsIdempotent = Acks != 1,
+        RetriesMax = Acks == 1 ? 0 : int.MaxValue,
         Codec = Codec,
         CompressionLevel = Codec == CompressionCodec.Gzip ? 1 : null,    // gzip is slow at its default level
         LingerMs = LingerMs,

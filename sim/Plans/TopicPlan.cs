@@ -2,6 +2,7 @@ using System;
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Serialization;
+using Testbed.Client;
 using Testbed.Foundation;
 
 namespace Testbed.Sim.Plans;
@@ -44,6 +45,8 @@ public sealed record TopicPlan
     /// <summary>Whether cleanup.policy includes delete, which is the default.</summary>
     [JsonIgnore]
     public bool IsDeleted => !Configs.ContainsKey("cleanup.policy") || CleansBy("delete");
+
+    internal NewTopic ToCreate() => new(Name, Partitions, (short)Replicas) { Configs = [.. Configs] };
 
     /// <summary>Returns the value of a numeric config; null if the plan does not set it.</summary>
     internal long? Number(string config) => Configs.TryGetValue(config, out var told)

@@ -30,6 +30,11 @@ public sealed class RunRecorder : IOracle, IDiskWatcher, IMessageWatcher, IStepW
         _changes = new ReplicaChanges(_partitions);
     }
 
+    /// <summary>Later messages are not recorded, so that the page of a long run still opens.</summary>
+    internal int MessagesMax { get; set; } = int.MaxValue;
+
+    internal bool IsFull => _messages.Count >= MessagesMax;
+
     /// <summary>Starts recording. Call it before the first step to capture the whole run.</summary>
     public static RunRecorder On(World world)
     {
@@ -92,6 +97,10 @@ public sealed class RunRecorder : IOracle, IDiskWatcher, IMessageWatcher, IStepW
 
     public void OnSent(World world, in NetworkMessage message)
     {
+        if (IsFull)
+        {
+            return;
+        }
         _firstMessage = _messages.Count == 0 ? message.Number : _firstMessage;
         _messages.Add(new RecordedMessage(message, world.Now, null, null));
         AddMessageEvent("message-sent", message.From, _messages.Count - 1);
@@ -100,7 +109,7 @@ public sealed class RunRecorder : IOracle, IDiskWatcher, IMessageWatcher, IStepW
     public void OnReceived(World world, in NetworkMessage message, Instant leftAt)
     {
         var position = (int)(message.Number - _firstMessage);
-        if (_messages.Count > 0 && position >= 0)
+        if (position >= 0 && position < _messages.Count)
         {
             _messages[position] = _messages[position] with { LeftAt = leftAt, ReceivedAt = world.Now };
             AddMessageEvent("message-received", message.To, position);

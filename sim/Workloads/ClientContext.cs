@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
+using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Workloads;
 
@@ -18,6 +19,18 @@ internal sealed record ClientContext(
     public NodeId Node => Shard.Id.Node;
 
     public TopicCalls Topics { get; } = new(Shard, Cluster);
+
+    public static ClientContext Open(
+        IShard shard, ExpectedState expected, ClusterOptions options, ClientPlan? plan) => new(
+        shard,
+        expected,
+        new ClusterClient(shard, options with
+        {
+            RequestTimeoutMs = (plan as TransactionalPlan)?.RequestTimeoutMs
+                ?? ClientPrograms.RequestTimeoutMs,
+            AllowAutoTopicCreation = false,    // the expected state has only the plan's topics
+        }),
+        expected.History.AddClient($"client {shard.Id.Node} since {expected.Now} s"));
 
     /// <summary>
     /// Returns the leader that this client knows for the partition. If it knows none now, returns the last
@@ -36,7 +49,7 @@ internal sealed record ClientContext(
     public async EngineTask<Offset> FindEnd(TopicPartition partition)
     {
         var end = await Topics.FindEnd(partition);
-        Expected.Oracles.OnEndTold(LeaderOf(partition), partition, end);
+        Expected.Inside?.OnEndTold(LeaderOf(partition), partition, end);
         return end;
     }
 

@@ -23,33 +23,16 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
     {
         switch (client)
         {
-            case KeyedProducerPlan plan:
-                _ = new KeyedProducerProgram(Context(shard), expected.Topic(plan.Topic), plan).Run();
-                break;
             case TopicLifePlan plan:
                 _ = new TopicLifecycleProgram(Context(shard), expected.Topic(plan.Topic).Plan, plan).Run();
                 break;
-            case ProducerPlan plan:
-                _ = new ProducerProgram(Context(shard), expected.Topic(plan.Topic), plan).Run();
-                break;
-            case ConsumerPlan plan:
-                _ = new ConsumerProgram(Context(shard), expected.Topic(plan.Topic), plan).Follow();
-                break;
-            case GroupMemberPlan plan:
-                _ = new GroupMemberProgram(Context(shard), expected.Topic(plan.Topic), plan).Run();
-                break;
-            case DeleterPlan plan:
-                _ = new DeleterProgram(Context(shard), expected.Topic(plan.Topic), plan).Run();
-                break;
             case ReassignerPlan plan:
                 _ = new ReassignerProgram(
-                    Context(shard), Operated(plan), plan, [.. cluster.Brokers]).Run();
+                    Context(shard), expected.Operated(plan.Topic), plan, [.. cluster.Brokers]).Run();
                 break;
             case MoverPlan plan:
-                _ = new MoverProgram(Context(shard), Operated(plan), plan, cluster.Plan.Nodes).Run();
-                break;
-            case TunerPlan plan:
-                _ = new TunerProgram(Context(shard), Operated(plan), plan).Run();
+                _ = new MoverProgram(Context(shard), expected.Operated(plan.Topic), plan, cluster.Plan.Nodes)
+                    .Run();
                 break;
             case ReconfigurerPlan plan:
                 _ = new ReconfigurerProgram(Context(shard), plan, cluster.Plan).Run();
@@ -78,7 +61,7 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
                 _ = new TenantProgram(Context(shard), plan, cluster.Plan, cluster.Oracles.Access!).Run();
                 break;
             default:
-                StartTransactional(client, shard);
+                StartOther(client, shard);
                 break;
         }
     }
@@ -86,55 +69,19 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
     /// <summary>
     /// Starts a consumer that reads a whole topic and checks it against the recorded history.
     /// </summary>
-    public void StartReader(TopicPlan topic, IShard shard)
-    {
-        if (cluster.Plan.IsTransactional(topic.Name))
-        {
-            var plan = new CommittedReaderPlan { Id = shard.Id.Node.Value, Topic = topic.Name };
-            _ = new CommittedReaderProgram(Context(shard), expected.Topic(topic.Name), plan).ReadBack();
-        }
-        else if (_rawLogs.ContainsKey(topic.Name))
-        {
-            _ = RawProgram(Context(shard), topic.Name).ReadBack();
-        }
-        else if (topic.IsCompacted)
-        {
-            _ = new KeyedReader(Context(shard), expected.Topic(topic.Name)).Run();
-        }
-        else
-        {
-            var plan = new ConsumerPlan { Id = shard.Id.Node.Value, Topic = topic.Name };
-            _ = new ConsumerProgram(Context(shard), expected.Topic(topic.Name), plan).ReadBack();
-        }
-    }
+    public void StartReader(TopicPlan topic, IShard shard) => _ = _rawLogs.ContainsKey(topic.Name)
+        ? RawProgram(Context(shard), topic.Name).ReadBack()
+        : HistoryPrograms.ReadBack(Context(shard), cluster.Plan, topic);
 
-    private void StartTransactional(ClientPlan client, IShard shard) => _ = client switch
+    private void StartOther(ClientPlan client, IShard shard) => _ = client switch
     {
-        TransactionalProducerPlan plan =>
-            new TransactionalProducerProgram(Context(shard, plan.RequestTimeoutMs), plan).Run(),
-        TransformerPlan plan => new TransformerProgram(Context(shard, plan.RequestTimeoutMs), plan).Run(),
-        CommittedReaderPlan plan =>
-            new CommittedReaderProgram(Context(shard), expected.Topic(plan.Topic), plan).Follow(),
         CarelessPlan plan => new CarelessClient(Context(shard), plan, cluster.Plan, _identities).Run(),
         SharePlan plan => new ShareClient(Context(shard), plan).Run(cluster.Plan, cluster.Oracles.Shares!),
         RawRecordsPlan plan => RawProgram(Context(shard), plan.Topic).Run(plan),
         RegistryUserPlan plan => new RegistryUserProgram(Context(shard), cluster, plan, _schemas).Run(),
         VersionChangerPlan plan => new VersionChangerProgram(Context(shard), plan).Run(),
-        _ => throw new InvariantException($"client {client.Id} has an unknown kind of plan"),
+        _ => HistoryPrograms.Run(Context(shard, client), client),
     };
-
-    /// <summary>
-    /// Returns the expected state of an admin client's topic. An internal topic gets a placeholder, because
-    /// brokers create it themselves and no client reads it.
-    /// </summary>
-    private ExpectedTopic Operated(OperatorPlan plan) => expected.Find(plan.Topic) ?? new ExpectedTopic(
-        new TopicPlan
-        {
-            Name = plan.Topic,
-            Partitions = BrokerSettings.OffsetsPartitionsMax,
-            Configs = TextOrder.Empty<string>().Add("cleanup.policy", "compact"),
-        },
-        new ClientHistory());
 
     private RawRecordsProgram RawProgram(ClientContext client, string topic)
     {
@@ -143,17 +90,12 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
         return new RawRecordsProgram(client, new RawTopic(client, cluster, _rawLogs[topic]));
     }
 
-    private ClientContext Context(IShard shard, long requestTimeoutMs = RequestTimeoutMs) => new(
-        shard,
-        expected,
-        new ClusterClient(shard, new ClusterOptions
-        {
-            Bootstrap = cluster.Bootstrap,
-            Connections = new ConnectionOptions { Security = SecurityOf(shard.Id.Node) },
-            RequestTimeoutMs = requestTimeoutMs,
-            AllowAutoTopicCreation = false,    // the expected state has only the plan's topics
-        }),
-        expected.History.AddClient($"client {shard.Id.Node} since {expected.Now} s"));
+    private ClientContext Context(IShard shard, ClientPlan? client = null)
+    {
+        var connections = new ConnectionOptions { Security = SecurityOf(shard.Id.Node) };
+        return ClientContext.Open(
+            shard, expected, new() { Bootstrap = cluster.Bootstrap, Connections = connections }, client);
+    }
 
     private ConnectionSecurity SecurityOf(NodeId client)
     {

@@ -166,7 +166,8 @@ internal sealed class ConsumerProgram : IConsumingClient
         }
 
         // Disk damage can change offsets unnoticed, because the batch CRC does not cover the base offset.
-        if (poll.Records.Count > 0 && !_client.Expected.IsDamaged)
+        // Kafka reads the high watermark before the records, which may therefore lie above it.
+        if (poll.Records.Count > 0 && _client.Expected is { IsDamaged: false, IsReal: false })
         {
             CheckBound(partition, poll.Records[^1].Offset, poll.ReadableEnd);
         }
@@ -184,7 +185,7 @@ internal sealed class ConsumerProgram : IConsumingClient
     /// </summary>
     private void CheckBound(TopicPartition partition, Offset last, Offset readableEnd)
     {
-        _client.Expected.Oracles.OnRead(_client.LeaderOf(partition), partition, last);
+        _client.Expected.Inside?.OnRead(_client.LeaderOf(partition), partition, last);
         if (last >= readableEnd)
         {
             var words = $"{partition}: fetched offset {last} is not below the readable end {readableEnd}";

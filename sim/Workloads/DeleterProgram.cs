@@ -34,7 +34,7 @@ internal sealed class DeleterProgram(ClientContext client, ExpectedTopic topic, 
         {
             return;
         }
-        client.Expected.Oracles.OnEndTold(client.LeaderOf(partition), partition, end.Offset);
+        client.Expected.Inside?.OnEndTold(client.LeaderOf(partition), partition, end.Offset);
         var before = random.Between(long.Min(topic.Plan.FirstOffset, end.Offset.Value), end.Offset.Value);
         topic.Histories[index].OnDeletedBelow(before);
         client.Expected.Oracles.Audit?.Starts.Allow(partition, new Offset(before));
@@ -49,6 +49,6 @@ internal sealed class DeleterProgram(ClientContext client, ExpectedTopic topic, 
             client.Check(new("R2", words));
         }
         topic.OnDeleted(index, deleted.Begin);
-        client.Expected.Oracles.OnDeleted(client.LeaderOf(partition), partition, deleted.Begin);
+        client.Expected.Inside?.OnDeleted(client.LeaderOf(partition), partition, deleted.Begin);
     }
 }

@@ -28,6 +28,7 @@ public sealed class ExpectedState
         Oracles = oracles;
         _world = world;
         _plan = plan;
+        WorkEnd = new Instant(0).PlusMs(plan.DurationMs);
         world.Trace.AddOracle(new RetentionOracle(this));
         world.Trace.AddOracle(new TombstonesStay(this));
         world.Trace.AddOracle(new CompactionLagOracle(this));
@@ -81,7 +82,26 @@ public sealed class ExpectedState
     public long AcknowledgedCount { get; private set; }
 
     /// <summary>True during the plan's duration. Afterwards clients only finish pending operations.</summary>
-    internal bool IsWorkTime => _world.Now < new Instant(0).PlusMs(_plan.DurationMs);
+    internal bool IsWorkTime => _world.Now < WorkEnd;
+
+    internal Instant WorkEnd { get; set; }
+
+    /// <summary>Tells members to leave their groups, so that the groups can be deleted.</summary>
+    internal bool IsOver { get; set; }
+
+    /// <summary>The longest time that a plain producer has waited for the result of a record.</summary>
+    internal long LongestPauseMs { get; set; }
+
+    /// <summary>For real nodes, returns the high watermark that a partition's leader last reported.</summary>
+    internal Func<TopicPartition, Offset?>? WatchedEnd { get; init; }
+
+    /// <summary>
+    /// Whether the nodes are real, so that their disks are hidden and their speed is unknown.
+    /// </summary>
+    internal bool IsReal => WatchedEnd is not null;
+
+    /// <summary>The oracles that look into nodes; null for real nodes.</summary>
+    internal OracleSet? Inside => IsReal ? null : Oracles;
 
     /// <summary>
     /// Whether there is no valid reason yet to evict a member of the group. Reasons are a fault, an admin
@@ -91,7 +111,7 @@ public sealed class ExpectedState
     internal bool IsUndisturbed(string group)
     {
         var members = _plan.Clients.OfType<GroupMemberPlan>().Where(one => one.Group == group).ToList();
-        return _plan.Faults.All(fault => new Instant(0).PlusMs(fault.AtMs) > _world.Now)
+        return !IsReal && _plan.Faults.All(fault => new Instant(0).PlusMs(fault.AtMs) > _world.Now)
             && !_plan.Clients.Any(static one => one is OperatorPlan && one.Topic == GroupCoordinator.Topic)
             && _world.Trace.Strict?.IsTimely != false
             && members.TrueForAll(one => one.Instance is null && one.Protocol == members[0].Protocol);
@@ -109,6 +129,19 @@ public sealed class ExpectedState
 
     internal ExpectedTopic Topic(string name) => _topics[name];
 
+    /// <summary>
+    /// Returns the expected state of an admin client's topic. An internal topic gets a placeholder, because
+    /// brokers create it themselves and no client reads it.
+    /// </summary>
+    internal ExpectedTopic Operated(string topic) => Find(topic) ?? new ExpectedTopic(
+        new TopicPlan
+        {
+            Name = topic,
+            Partitions = BrokerSettings.OffsetsPartitionsMax,
+            Configs = TextOrder.Empty<string>().Add("cleanup.policy", "compact"),
+        },
+        new ClientHistory());
+
     /// <summary>Starts an empty expected state for a topic that was deleted and recreated.</summary>
     internal ExpectedTopic ResetTopic(string topic)
     {
@@ -125,7 +158,7 @@ public sealed class ExpectedState
         if (!_groups.TryGetValue(id, out var group))
         {
             group = new GroupHistory(
-                id, topic, _topics[topic].Plan.Partitions, _plan.IsSynced(GroupCoordinator.Topic));
+                id, topic, _topics[topic].Plan.Partitions, IsReal || _plan.IsSynced(GroupCoordinator.Topic));
             _groups.Add(id, group);
         }
         return group;
@@ -159,6 +192,10 @@ public sealed class ExpectedState
     /// </summary>
     internal Offset? ReadableEnd(TopicPartition partition)
     {
+        if (WatchedEnd is not null)
+        {
+            return WatchedEnd(partition);
+        }
         var (found, isAnyDown) = ((Offset?)null, false);
         foreach (var broker in Brokers)
         {
@@ -241,7 +278,10 @@ public sealed class ExpectedState
         {
             return;
         }
-        Transactions.Judge();
+        if (!IsReal)
+        {
+            Transactions.Judge();
+        }
         Check(HistoryJudge.Judge(History).Broken is [var first, ..] ? first : null, NodeId.None);
         foreach (var transformation in Transformations.Values)
         {

@@ -46,6 +46,11 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
             _consumer.Subscribe(plan.Besides is null ? [topic.Name] : [topic.Name, plan.Besides], this);
             await Read(client.Shard.Now.PlusMs(_random.Between(1, plan.StayMsMax)));
             await _consumer.Close();
+            if (client.Expected.IsOver)
+            {
+                client.Expected.Done.Add(client.Node.Value);
+                return;
+            }
             await client.Shard.Delay(_random.Between(1, plan.StayMsMax));
         }
     }
@@ -106,7 +111,7 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
 
     private async EngineTask Read(Instant until)
     {
-        while (!client.Expected.IsWorkTime || client.Shard.Now < until)
+        while (client.Expected.IsWorkTime ? client.Shard.Now < until : !client.Expected.IsOver)
         {
             var poll = await _consumer.Poll(PollMs);
             if (poll.Error == ErrorCode.FencedInstanceId)

@@ -51,7 +51,7 @@ internal sealed class KeyedProducerProgram : IProduceListener
             {
                 _topic.Values.OnAcknowledged(key, number, result.Offset);
                 var partition = _topic.Partition(0);
-                _client.Expected.Oracles.OnAcknowledged(
+                _client.Expected.Inside?.OnAcknowledged(
                     _client.LeaderOf(partition), partition, result.Offset);
             }
         }

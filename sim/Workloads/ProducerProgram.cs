@@ -60,6 +60,8 @@ internal sealed class ProducerProgram : IProduceListener
     public void OnProduced(long token, in ProduceResult result)
     {
         var sent = _sent[(int)token];
+        var expected = _client.Expected;
+        expected.LongestPauseMs = long.Max(expected.LongestPauseMs, expected.Now.MsSince(sent.At));
         var offset = result.Offset == Offset.None ? (long?)null : result.Offset.Value;
         if (result.IsStored)
         {
@@ -82,7 +84,7 @@ internal sealed class ProducerProgram : IProduceListener
         if (offset is { } target)
         {
             var partition = _topic.Partition(sent.Partition);
-            _client.Expected.Oracles.OnAcknowledged(
+            _client.Expected.Inside?.OnAcknowledged(
                 _client.LeaderOf(partition), partition, new Offset(target));
             sent.Operation.OnStored(sent.Record, target);
             _topic.Times[sent.Partition].Add(target, sent.TimestampMs);
@@ -130,7 +132,7 @@ internal sealed class ProducerProgram : IProduceListener
     /// </summary>
     private async EngineTask Probe()
     {
-        while (!_client.Expected.IsAgreed && !_client.Expected.IsDamaged)
+        while (_client.Expected is { IsReal: false, IsAgreed: false, IsDamaged: false })
         {
             await _client.Shard.Delay(AgreementMs);
         }
@@ -144,6 +146,10 @@ internal sealed class ProducerProgram : IProduceListener
             {
                 var got = $"{result.Status} {result.Error}";
                 FailToRespond($"a record was not stored after all faults had ended: got {got}");
+            }
+            if (_client.Expected.IsReal)
+            {
+                continue;
             }
             var tookMs = _client.Expected.Now.MsSince(sentAt);
             if (tookMs >= patienceMs && !_client.Expected.IsDamaged)
@@ -173,8 +179,9 @@ internal sealed class ProducerProgram : IProduceListener
         await reader.Check();
     }
 
-    /// <summary>Whether the failure is legal: disks are damaged, or the timestamp is too far ahead.</summary>
+    /// <summary>Whether damage, a lack of retries or a future timestamp explains the failure.</summary>
     private bool IsExcused(in ProduceResult result) => _client.Expected.IsDamaged
+        || _plan.Acks == 1
         || (result.Error == ErrorCode.InvalidTimestamp && _client.Expected.IsAheadOfBrokers(_client.Node));
 
     private void FailToRespond(string promise) =>
@@ -189,11 +196,11 @@ internal sealed class ProducerProgram : IProduceListener
         var operation = _client.History.Begin();
         operation.OnSent(_topic.Histories[partition], identity);
         _client.Check(_topic.Partitions[partition].OnSent(identity));
-        _sent.Add(new SentRecord(partition, identity, operation, record.TimestampMs!.Value));
+        _sent.Add(new(partition, identity, operation, record.TimestampMs!.Value, _client.Expected.Now));
         return record;
     }
 }
 
 /// <summary>A record that a producer workload has sent, with its operation in the client history.</summary>
 internal readonly record struct SentRecord(
-    int Partition, RecordIdentity Record, HistoryOperation Operation, long TimestampMs);
+    int Partition, RecordIdentity Record, HistoryOperation Operation, long TimestampMs, Instant At);

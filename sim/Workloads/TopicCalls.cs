@@ -21,13 +21,9 @@ internal sealed class TopicCalls(IShard shard, ClusterClient cluster)
     /// </summary>
     public async EngineTask<bool> Create(TopicPlan plan)
     {
-        var topic = new NewTopic(plan.Name, plan.Partitions, (short)plan.Replicas)
-        {
-            Configs = [.. plan.Configs],
-        };
         while (true)
         {
-            var made = await _admin.CreateTopics([topic], TimeoutMs);
+            var made = await _admin.CreateTopics([plan.ToCreate()], TimeoutMs);
             if (made.IsOk && made.Value[0].Error is ErrorCode.None or ErrorCode.TopicAlreadyExists)
             {
                 return made.Value[0].Error == ErrorCode.None;

@@ -45,6 +45,9 @@ public sealed record WorldOptions
     /// </summary>
     internal bool HasCheapKeys { get; init; }
 
+    /// <summary>The source of nonces for logins to real nodes; null to derive them from the seed.</summary>
+    internal IShard? Secrets { get; init; }
+
     internal Knobs Knobs { get; init; } = Knobs.Usual;
 
     /// <summary>Whether a run is long enough for brokers to forget idle producers.</summary>

@@ -102,9 +102,8 @@ internal sealed class CommittedReaderProgram(
     private BrokenPromise? JudgeKeys()
     {
         var transactions = client.Expected.Transactions;
-        var committed = transactions.All.SelectMany(static one => one.Stored).Where(record =>
-            record.Partition.Topic == topic.Name
-            && transactions.FateAt(record.Partition, record.Offset) == TxnFate.Committed);
+        var committed = transactions.All.SelectMany(one =>
+            one.Stored.Where(record => record.Partition.Topic == topic.Name && IsCommitted(one, record)));
         var lost = committed.GroupBy(static record => record.Key)
             .Select(static records => records.MaxBy(static record => record.Offset.Value))
             .Where(last => !topic.ReadBack.Exists(read => read.Offset == last.Offset))
@@ -116,6 +115,12 @@ internal sealed class CommittedReaderProgram(
                 "P8", $"{first.Partition} lacks offset {first.Offset}, the last committed of key {first.Key}")
             : null;
     }
+
+    /// <summary>With real nodes, a transaction of unknown outcome shows only in the final read.</summary>
+    private bool IsCommitted(ClientTransaction owner, TransactionalRecord record) => client.Expected.IsReal
+        ? owner.Outcome == Outcome.Ok
+            || (owner.Outcome == Outcome.Unknown && topic.ReadBack.Exists(it => it.Offset == record.Offset))
+        : client.Expected.Transactions.FateAt(record.Partition, record.Offset) == TxnFate.Committed;
 
     private void AssignAll()
     {

@@ -123,7 +123,7 @@ internal sealed class TransactionWriter(ClientContext client, TransactionalPlan 
         }
         var (topic, index) = (client.Expected.Topic(record.Partition.Topic), record.Partition.Partition);
         client.Expected.CountAcknowledged();
-        client.Expected.Oracles.OnAcknowledged(
+        client.Expected.Inside?.OnAcknowledged(
             client.LeaderOf(record.Partition), record.Partition, result.Offset);
         client.Check(topic.Partitions[index].OnAcknowledged(result.Offset.Value, record.Identity));
         transaction.Stored.Add(record with { Offset = result.Offset });

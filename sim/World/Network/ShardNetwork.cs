@@ -42,7 +42,7 @@ internal sealed class ShardNetwork(SimNetwork network, SimNode node, SimShard sh
         {
             return;
         }
-        var target = network.TryResolve(to.Host, node, out var found) ? found : null;
+        var target = network.Resolve(to, node);
         host = network.Refusals.Intercept(shard, host);
         var handshake = new Handshake(this, host, to, token, network.LinkOf(node.Id, (target ?? node).Id),
             network.LinkOf((target ?? node).Id, node.Id));

@@ -33,6 +33,9 @@ public sealed class SimNetwork
     /// <summary>Called when a machine closes a connection that was open.</summary>
     internal Action<NodeId, SimConnection, CloseReason>? Closing { get; set; }
 
+    /// <summary>Returns the machine that relays connections to a real address.</summary>
+    internal Func<NetworkAddress, SimNode?>? StandIns { get; set; }
+
     internal NetworkOptions Options => _world.Options.Network;
 
     /// <summary>
@@ -165,11 +168,8 @@ public sealed class SimNetwork
 
     internal void Register(SimNode node) => _hosts.Add(node.Host, node);
 
-    internal bool TryResolve(string host, SimNode asking, out SimNode node)
-    {
-        node = asking;
-        return host == "localhost" || _hosts.TryGetValue(host, out node!);
-    }
+    internal SimNode? Resolve(NetworkAddress address, SimNode asking) => StandIns?.Invoke(address)
+        ?? (address.Host == "localhost" ? asking : _hosts.GetValueOrDefault(address.Host));
 
     internal Link LinkOf(NodeId from, NodeId to)
     {

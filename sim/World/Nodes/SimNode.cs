@@ -96,6 +96,9 @@ public sealed class SimNode : IWork
     /// <summary>The end of the process's current or last pause; 0 if it was never paused.</summary>
     public Instant PausedUntil => Shard?.PausedUntil ?? default;
 
+    /// <summary>Called when a pause begins or is extended.</summary>
+    internal Action? Paused { get; set; }
+
     internal bool IsPaused => PausedUntil > _world.Now;
 
     /// <summary>The number of active faults that make the node refuse new connections.</summary>
@@ -153,6 +156,7 @@ public sealed class SimNode : IWork
         {
             shard.PausedUntil = until;
             _world.Postpone(shard, until);
+            Paused?.Invoke();
         }
     }
 

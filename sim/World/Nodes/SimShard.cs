@@ -107,7 +107,11 @@ public sealed class SimShard : IShard
         return stream;
     }
 
-    public void FillSecret(Span<byte> bytes) => Random("secrets").Fill(bytes);
+    public void FillSecret(Span<byte> bytes)
+    {
+        Random("secrets").Fill(bytes);
+        World.Options.Secrets?.FillSecret(bytes);
+    }
 
     public int KeyRounds(int iterations) => World.Options.KeyRounds(iterations);
 

@@ -1,0 +1,159 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Sim.Plans;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Real;
+
+/// <summary>
+/// A client that creates the plan's topics, and then keeps asking for their leaders, ISRs and offsets. It
+/// replaces the simulator's view into the nodes, for the timeline and for the end of a run.
+/// </summary>
+internal sealed class ClusterWatcher(World world, IRealCluster cluster, Plan plan)
+{
+    public const int Id = 9_999;
+
+    private const int PauseMs = 400;
+    private const int TimeoutMs = 2_000;
+
+    private List<PartitionView> _partitions = [];
+
+    /// <summary>The start of the last round in which all brokers and leaders responded.</summary>
+    public Instant? SeenAt { get; private set; }
+
+    /// <summary>A partition whose ISR lacked a replica in that round, or null.</summary>
+    public string? Lagging { get; private set; }
+
+    /// <summary>A partition that had an open transaction in that round, or null.</summary>
+    public string? Undecided => _partitions.Where(static it => it.LastStable < it.HighWatermark)
+        .Select(static it => $"{it.Partition}")
+        .FirstOrDefault();
+
+    /// <summary>Why the cluster will never create a topic, or null.</summary>
+    public string? Refusal { get; private set; }
+
+    public Offset? EndOf(TopicPartition partition) => _partitions.Where(it => it.Partition == partition)
+        .Select(static it => (Offset?)it.HighWatermark)
+        .FirstOrDefault();
+
+    public async EngineTask Run(IShard shard)
+    {
+        var client = new ClusterClient(shard, cluster.Clients with { MetadataTimeoutMs = TimeoutMs });
+        while (Refusal is null)
+        {
+            var request = new MetadataRequest
+            {
+                Topics = [.. plan.Topics.Select(static it => new MetadataRequestTopic { Name = it.Name })],
+                AllowAutoTopicCreation = false,
+            };
+            var beganAt = world.Now;
+            var told = await client.SendToAny<MetadataResponse>(request, new(TimeoutMs), isRepeatable: true);
+            if (told.Response is { } metadata)
+            {
+                await Look(client, metadata, beganAt);
+            }
+            await shard.Delay(PauseMs);
+        }
+    }
+
+    private async EngineTask Look(ClusterClient client, MetadataResponse metadata, Instant beganAt)
+    {
+        var isWhole = metadata.Brokers.Count >= plan.Nodes.Count(static it => it.IsBroker);
+        if (isWhole && SeenAt is null)
+        {
+            await Create(new Admin(client), metadata);
+        }
+        var seen = new List<PartitionView>();
+        var views = new SortedDictionary<int, LeaderView>();
+        foreach (var broker in metadata.Brokers)
+        {
+            var led = await Ask(client, new NodeId(broker.NodeId), metadata);
+            seen.AddRange(led);
+            views[cluster.StandIn(new NetworkAddress(broker.Host, broker.Port)).Id.Value] = new(led);
+        }
+        foreach (var node in world.Nodes.Where(it => it.View is not null || views.ContainsKey(it.Id.Value)))
+        {
+            node.View = node.Shard is null ? null : views.GetValueOrDefault(node.Id.Value, new([]));
+            node.Shard?.Post(new ClosureWork(static () => { }), 0);    // the recorder looks after each step
+        }
+        if (isWhole && seen.Count == plan.Topics.Sum(static it => it.Partitions))
+        {
+            (_partitions, SeenAt) = (seen, beganAt);
+            Lagging = metadata.Topics.SelectMany(static topic => topic.Partitions
+                .Where(static it => it.IsrNodes.Count < it.ReplicaNodes.Count)
+                .Select(it => $"{topic.Name}-{it.PartitionIndex}")).FirstOrDefault();
+        }
+        else
+        {
+            await client.Refresh(client.Shard.Now.PlusMs(TimeoutMs));
+        }
+    }
+
+    private async EngineTask Create(Admin admin, MetadataResponse metadata)
+    {
+        foreach (var topic in plan.Topics.Where(topic => metadata.Topics.Exists(
+            it => it.Name == topic.Name && it.ErrorCode != ErrorCode.None)))
+        {
+            if (await admin.CreateTopics([topic.ToCreate()], TimeoutMs) is
+                { Value: [{ Error: ErrorCode.InvalidConfig or ErrorCode.InvalidTopicException } refused] })
+            {
+                Refusal = $"the cluster refuses the topic {topic.Name}: {refused.Message}";
+            }
+        }
+    }
+
+    private static async EngineTask<List<PartitionView>> Ask(
+        ClusterClient client, NodeId broker, MetadataResponse metadata)
+    {
+        var led = metadata.Topics.SelectMany(topic => topic.Partitions
+            .Where(it => it.LeaderId == broker.Value)
+            .Select(it => (Name: new TopicPartition(topic.Name ?? "", it.PartitionIndex), State: it)))
+            .ToList();
+        var names = led.ConvertAll(static it => it.Name);
+        var starts = await Find(client, broker, names, OffsetFinder.Earliest, IsolationLevel.ReadUncommitted);
+        names = [.. starts.Keys];
+        var stable = await Find(client, broker, names, OffsetFinder.Latest, IsolationLevel.ReadCommitted);
+        names = [.. stable.Keys];
+        var ends = await Find(client, broker, names, OffsetFinder.Latest, IsolationLevel.ReadUncommitted);
+        return led.FindAll(it => ends.ContainsKey(it.Name)).ConvertAll(it => new PartitionView(
+            it.Name,
+            "leader",
+            new LeaderEpoch(it.State.LeaderEpoch),
+            string.Join(',', it.State.IsrNodes.Order()),
+            starts[it.Name],
+            stable[it.Name],
+            ends[it.Name],
+            ends[it.Name]));
+    }
+
+    private static async EngineTask<SortedDictionary<TopicPartition, Offset>> Find(
+        ClusterClient client, NodeId broker, List<TopicPartition> names, long time, IsolationLevel isolation)
+    {
+        var topics = names.GroupBy(static it => it.Topic).Select(topic => new ListOffsetsRequestTopic
+        {
+            Name = topic.Key,
+            Partitions =
+            [
+                .. topic.Select(it =>
+                    new ListOffsetsRequestPartition { PartitionIndex = it.Partition, Timestamp = time }),
+            ],
+        });
+        var request = new ListOffsetsRequest { ReplicaId = -1, IsolationLevel = (sbyte)isolation };
+        request.Topics.AddRange(topics);
+        var response = names.Count == 0
+            ? null
+            : (await client.Send<ListOffsetsResponse>(broker, request, new(TimeoutMs))).Response;
+        var offsets = new SortedDictionary<TopicPartition, Offset>();
+        foreach (var topic in response?.Topics ?? [])
+        {
+            foreach (var one in topic.Partitions.Where(static it => it.ErrorCode == ErrorCode.None))
+            {
+                offsets[new TopicPartition(topic.Name, one.PartitionIndex)] = new Offset(one.Offset);
+            }
+        }
+        return offsets;
+    }
+}

@@ -1,0 +1,146 @@
+using System;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Sim.Faults;
+using Testbed.Sim.Oracles;
+using Testbed.Sim.Plans;
+using Testbed.Sim.Runs;
+using Testbed.Sim.Workloads;
+
+namespace Testbed.Sim.Real;
+
+/// <summary>
+/// Runs a plan's clients and faults against real nodes, in the phases of <see cref="PlanRun"/>. The plan's
+/// times count from the moment at which all partitions have their replicas.
+/// </summary>
+internal sealed class RealRun(World world, IRealCluster cluster, Plan plan) : IPlanRun
+{
+    private const long StartMaxMs = 300_000;
+    private const long LeaveMaxMs = 40_000;
+
+    private readonly ClusterWatcher _watcher = new(world, cluster, plan);
+    private Instant _deadline;    // of the current phase
+
+    public World World => world;
+
+    public Plan GivenPlan => plan;
+
+    /// <summary>Null until the cluster has started.</summary>
+    public ExpectedState? Expected { get; private set; }
+
+    public long AcknowledgedCount => Expected?.AcknowledgedCount ?? 0;
+
+    public string Phase { get; private set; } = "starting";
+
+    /// <summary>The longest time that a record may wait for its acknowledgement; null for any.</summary>
+    public long? PauseMaxMs { get; init; }
+
+    /// <summary>Whether the clients should stop before the plan's duration is over.</summary>
+    public Func<bool> IsCutShort { get; init; } = static () => false;
+
+    /// <exception cref="PlanException">The cluster did not start, or refuses a topic.</exception>
+    public SimulationReport RunUntil(Instant until)
+    {
+        AwaitStart();
+        var beganMs = world.Now.MsSince(default);
+        var timed = plan with
+        {
+            DurationMs = beganMs + plan.DurationMs,
+            Faults = [.. plan.Faults.Select(it => it with { AtMs = beganMs + it.AtMs })],
+        };
+        var expected =
+            new ExpectedState(world, timed, OracleSet.AddTo(world)) { WatchedEnd = _watcher.EndOf };
+        (Expected, Phase) = (expected, "working");
+        expected.IsDamaged = plan.Promises == PromiseScope.Safety;
+        foreach (var client in plan.Clients)
+        {
+            world.AddNode(
+                new NodeId(client.Id), shard => _ = HistoryPrograms.Run(Context(shard, client), client));
+        }
+        var faults = cluster.FaultTarget is { } target
+            ? new FaultInjector(target, timed.Faults, timed.DurationMs)
+            : null;
+        faults?.Schedule(timed.Faults);
+        world.RunWhile(() => expected.IsWorkTime && !IsCutShort(), until);
+        expected.WorkEnd = world.Now;
+        if (world.Violation is null)
+        {
+            faults?.Heal();
+            ReadBack(expected);
+        }
+        expected.IsOver = true;
+        var members = plan.Clients.OfType<GroupMemberPlan>().Where(_ => faults is null).ToList();
+        world.RunWhile(
+            () => members.Exists(it => !expected.Done.Contains(it.Id)), world.Now.PlusMs(LeaveMaxMs));
+        return world.Report();
+    }
+
+    private void AwaitStart()
+    {
+        world.AddNode(new NodeId(ClusterWatcher.Id), shard => _ = _watcher.Run(shard));
+        var isUp = world.RunWhile(
+            () => _watcher is { Refusal: null } && (_watcher.SeenAt is null || IsLagging),
+            world.Now.PlusMs(StartMaxMs));
+        if (!isUp || _watcher.Refusal is not null)
+        {
+            throw new PlanException(_watcher.Refusal ?? world.Violation?.Promise.Words
+                ?? $"the cluster did not serve its new topics within {StartMaxMs / 1_000} s");
+        }
+    }
+
+    /// <summary>The operator of an existing cluster may leave a broker down.</summary>
+    private bool IsLagging => cluster.FaultTarget is not null && _watcher.Lagging is not null;
+
+    private void ReadBack(ExpectedState expected)
+    {
+        Phase = "recovering";
+        _deadline = world.Now.PlusMs(plan.ConvergeMs);
+        foreach (var client in plan.Clients.Where(
+            static it => it is ProducerPlan or TunerPlan or TransactionalPlan))
+        {
+            Await(() => expected.Done.Contains(client.Id), () => $"client {client.Id} did not finish");
+        }
+        var doneAt = world.Now;
+        Await(() => _watcher.SeenAt >= doneAt, () => "a broker or a leader was still missing");
+        Await(() => _watcher.Undecided is null, () => $"a transaction in {_watcher.Undecided} did not end");
+        foreach (var id in expected.Consumers.Keys.ToList())
+        {
+            Await(() => expected.Consumers[id].HasCaughtUp, () => $"client {id} did not catch up");
+        }
+        Phase = "reading back";
+        _deadline = world.Now.PlusMs(plan.ConvergeMs);
+        foreach (var (id, topic) in plan.FinalReaders().Where(_ => world.Violation is null))
+        {
+            world.AddNode(new NodeId(id), shard => _ = HistoryPrograms.ReadBack(Context(shard), plan, topic));
+        }
+        foreach (var (id, topic) in plan.FinalReaders())
+        {
+            Await(() => expected.Done.Contains(id), () => $"{topic.Name} could not be read back");
+        }
+        if (world.Violation is null)
+        {
+            expected.Judge();
+        }
+        Await(() => !IsLagging, () => $"a replica of {_watcher.Lagging} did not get in sync");
+        if (expected.LongestPauseMs > PauseMaxMs)
+        {
+            Fail(
+                $"a record waited {expected.LongestPauseMs} ms for its result; the limit is {PauseMaxMs} ms");
+        }
+    }
+
+    private void Await(Func<bool> isSo, Func<string> otherwise)
+    {
+        if (!world.RunWhile(() => !isSo(), _deadline) && plan.Promises == PromiseScope.All)
+        {
+            Fail($"within {plan.ConvergeMs} ms after the last fault {otherwise()}");
+        }
+    }
+
+    private void Fail(string words) =>
+        world.Fail(new BrokenPromise(RunPromises.Responds, words), NodeId.None);
+
+    private ClientContext Context(IShard shard, ClientPlan? client = null) =>
+        ClientContext.Open(shard, Expected!, cluster.Clients, client);
+}
