@@ -7,6 +7,8 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Runner.Commands;
+using Testbed.Runner.Migration;
+using Testbed.Runner.Verifying;
 
 namespace Testbed.Runner;
 
@@ -171,6 +173,8 @@ public static class CommandLine
             LogCommand.Build(output),
             SimCommand.Build(output),
             ExploreCommand.Build(output),
+            VerifyCommand.Build(output),
+            MigrateCommand.Build(output),
             CompletionsCommand.Build(output),
             LinksCommand.Build(output),
         };

@@ -130,7 +130,7 @@ function fillHeader({ recording }) {
     document.getElementById('to-violation').textContent = broken;
     document.getElementById('verdict').className = violation ? 'broken' : 'held';
     document.getElementById('headline').textContent = violation
-        ? violation.words : `${seconds(recording.end, 1)} simulated seconds without a violation`;
+        ? violation.words : `${seconds(recording.end, 1)} seconds without a violation`;
     const commit = run.version.split('+')[1]?.slice(0, 10) ?? run.version;
     const facts = [
         ['seed', run.seed], ...(violation ? [['at', `${seconds(violation.ticks)} s`], ['by', by]] : []),

@@ -1,0 +1,74 @@
+using System;
+using System.Collections.Generic;
+using System.CommandLine;
+using System.Linq;
+
+namespace Testbed.Runner.Migration;
+
+/// <summary>`testbed migrate check`: lists what keeps Testbed from replacing a Kafka cluster.</summary>
+internal static class MigrateCommand
+{
+    private const int PlacesMax = 5;
+
+    public static Command Build(Output output)
+    {
+        var client = new ClientFlags();
+        var files = new Option<string[]>("--config", "-c")
+        {
+            Description = "The server.properties of a node. May be repeated.",
+            HelpName = "file",
+        };
+        var json = new Option<bool>("--json") { Description = "Prints one JSON object." };
+        var check = new Command(
+            "check",
+            "Reads a running Kafka cluster and the settings of its nodes, and lists what stands in the "
+                + "way of Testbed. Changes nothing. Exit code 1 if something blocks the move.")
+        {
+            files, json,
+        };
+        client.AddTo(check);
+        check.SetAction(async (parsed, cancel) =>
+        {
+            List<Obstacle> found = parsed.GetValue(files) is [_, ..] given
+                ? [.. given.SelectMany(NodeObstacles.Find)]
+                : [new("unchecked", "the nodes", "no file is checked", "Give --config on each", false)];
+            await using var session = await client.Open(parsed, cancel);
+            await session.FindBrokers(cancel);
+            found.AddRange(await session.Run(static it => new ClusterObstacles(it).Find(), cancel));
+            found = [.. found.Distinct().OrderByDescending(static it => it.IsBlocking)];
+            Action<Output, List<Obstacle>> print = parsed.GetValue(json) ? PrintJson : Print;
+            print(output, found);
+            output.Flush();
+            return found.Exists(static it => it.IsBlocking) ? ExitCode.Failed : ExitCode.Ok;
+        });
+        return new Command("migrate", "Helps to replace the nodes of a running Kafka cluster.") { check };
+    }
+
+    private static void Print(Output output, List<Obstacle> found)
+    {
+        var groups = found.GroupBy(static it => it with { Place = "" }, static it => it.Place).ToList();
+        foreach (var places in groups)
+        {
+            var more = places.Count() > PlacesMax ? $" and {places.Count() - PlacesMax} more" : "";
+            output.WriteLine($"{(places.Key.IsBlocking ? "blocks" : "warning")}: "
+                + $"{string.Join(", ", places.Take(PlacesMax))}{more}: {places.Key.Problem}");
+            output.WriteLine($"  fix: {places.Key.Fix}.");
+        }
+        var blocking = groups.Count(static it => it.Key.IsBlocking);
+        output.WriteLine($"{(blocking == 0 ? "ready" : "not ready")}: {blocking} blocking, "
+            + $"{groups.Count - blocking} to consider");
+    }
+
+    private static void PrintJson(Output output, List<Obstacle> found) => output.WriteJsonObject(json =>
+    {
+        json.WriteBoolean("ready", !found.Exists(static it => it.IsBlocking));
+        json.WriteObjects("obstacles", found, it =>
+        {
+            json.WriteString("kind", it.Kind);
+            json.WriteBoolean("blocking", it.IsBlocking);
+            json.WriteString("place", it.Place);
+            json.WriteString("problem", it.Problem);
+            json.WriteString("fix", it.Fix);
+        });
+    });
+}

@@ -1,0 +1,181 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Sim.Plans;
+using Testbed.Wire;
+
+namespace Testbed.Runner.Verifying;
+
+/// <summary>
+/// Creates and removes the topics and groups for checking an existing cluster. Their names are new in each
+/// run. A workload that the cluster or its ACLs do not allow is left out.
+/// </summary>
+internal sealed class GuestWorkload(ClientSession session, string prefix)
+{
+    private const long TimeoutMs = ClientSession.ChangeTimeoutMs;
+    private const int PartitionsMax = 100;
+    private const int SessionMs = 10_000;
+
+    private readonly List<TopicPlan> _topics = [];
+    private readonly List<ClientPlan> _clients = [];
+    private readonly List<string> _groups = [];
+
+    /// <summary>The start of all names.</summary>
+    public string Name { get; } = prefix + RandomNumberGenerator.GetHexString(8, lowercase: true);
+
+    public List<string> LeftOut { get; } = [];
+
+    public SortedDictionary<int, NetworkAddress> Brokers { get; private set; } = [];
+
+    private int NextId => 101 + _clients.Count;
+
+    public async Task<Plan> Create(long durationMs)
+    {
+        await session.FindBrokers(CancellationToken.None);
+        await session.Run(Create, CancellationToken.None);
+        return new Plan
+        {
+            Seed = (ulong)RandomNumberGenerator.GetInt32(int.MaxValue),
+            DurationMs = durationMs,
+            Nodes = [],
+            Topics = _topics,
+            Clients = _clients,
+        };
+    }
+
+    /// <summary>Returns the topics and groups that could not be deleted, each with the reason.</summary>
+    public Task<List<string>> Remove() => session.Run(Remove, CancellationToken.None);
+
+    private async EngineTask<bool> Create(ClusterClient cluster)
+    {
+        var admin = new Admin(cluster);
+        Brokers = new(cluster.Metadata.Brokers);
+        var plain = await AddTopic(admin, "plain", "delete") ?? throw new CommandException(
+            $"cannot create the {LeftOut[^1]}. If ACLs allow only some names, give --prefix.");
+        _clients.Add(new ProducerPlan { Id = NextId, Topic = plain, ValueBytesMax = 200, BurstRecords = 10 });
+        _clients.Add(new ConsumerPlan { Id = NextId, Topic = plain, FetchWaitMs = 500 });
+        if (await AddTopic(admin, "compacted", "compact") is { } keyed)
+        {
+            _clients.Add(
+                new KeyedProducerPlan { Id = NextId, Topic = keyed, PauseMsMax = 200, RecordsPerKey = 5 });
+        }
+        var features = (await admin.Features.Describe(TimeoutMs)).Value?.Features ?? [];
+        var hasGroups = Allows("groups", (await admin.ListGroupOffsets($"{Name}-classic", TimeoutMs)).Error);
+        var hasNewGroups = features.Any(static it => it is { Name: Features.GroupVersion, Finalized: > 0 });
+        if (hasGroups)
+        {
+            AddGroup("classic", GroupProtocol.Classic, plain);
+        }
+        if (hasGroups
+            && Allows("groups of KIP-848", hasNewGroups ? ErrorCode.None : ErrorCode.UnsupportedVersion))
+        {
+            AddGroup("consumer", GroupProtocol.Consumer, plain);
+        }
+        if (Allows("transactions", (await admin.FenceProducers($"{Name}-writer", TimeoutMs)).Error))
+        {
+            await AddTransactions(admin, hasGroups);
+        }
+        return true;
+    }
+
+    private void AddGroup(string name, GroupProtocol protocol, string topic)
+    {
+        _groups.Add($"{Name}-{name}");
+        var member = new GroupMemberPlan
+        {
+            Id = NextId,
+            Topic = topic,
+            Group = _groups[^1],
+            Protocol = protocol,
+            SessionTimeoutMs = SessionMs,
+            StayMsMax = 12_000,
+            CommitsOneIn = 10,
+        };
+        _clients.AddRange(member, member with { Id = member.Id + 1 });
+    }
+
+    private async EngineTask AddTransactions(Admin admin, bool hasGroups)
+    {
+        if (await AddTopic(admin, "transactions", "delete") is not { } input)
+        {
+            return;
+        }
+        AddWriter(
+            new TransactionalProducerPlan { Id = NextId, Topic = input, TransactionalId = $"{Name}-writer" },
+            pauseMsMax: 500);
+        _clients.Add(new CommittedReaderPlan { Id = NextId, Topic = input });
+        if (hasGroups && await AddTopic(admin, "transformed", "delete") is { } output)
+        {
+            _groups.Add($"{Name}-transformer");
+            var transformer = new TransformerPlan
+            {
+                Id = NextId,
+                Topic = input,
+                Output = output,
+                Group = _groups[^1],
+                TransactionalId = _groups[^1],
+                SessionTimeoutMs = SessionMs,
+            };
+            AddWriter(transformer, pauseMsMax: 50);
+        }
+    }
+
+    private void AddWriter(TransactionalPlan writer, long pauseMsMax) =>
+        _clients.Add(writer with { TimeoutMs = 30_000, AbortsOneIn = 6, PauseMsMax = pauseMsMax });
+
+    /// <summary>Returns the topic's name, or null if the cluster has not created it.</summary>
+    private async EngineTask<string?> AddTopic(Admin admin, string name, string policy)
+    {
+        var topic = new TopicPlan
+        {
+            Name = $"{Name}-{name}",
+            Partitions = policy == "compact" ? 1 : Math.Clamp(Brokers.Count, 3, PartitionsMax),
+            Replicas = Math.Min(3, Brokers.Count),
+            Configs = TextOrder.Empty<string>()
+                .Add("cleanup.policy", policy)
+                .Add("retention.ms", "-1")
+                .Add("retention.bytes", "-1")
+                .Add("message.timestamp.type", "CreateTime")
+                .Add("min.insync.replicas", Brokers.Count < 3 ? "1" : "2"),
+        };
+        var told = await admin.CreateTopics([topic.ToCreate()], TimeoutMs);
+        if (!Allows($"topic {topic.Name}", told.Value?[0].Error ?? told.Error, told.Value?[0].Message))
+        {
+            return null;
+        }
+        _topics.Add(topic);
+        return topic.Name;
+    }
+
+    private bool Allows(string subject, ErrorCode error, string? message = null)
+    {
+        if (error != ErrorCode.None)
+        {
+            LeftOut.Add($"{subject}: {ClientErrors.Words(error, message).TrimEnd('.')}");
+        }
+        return error == ErrorCode.None;
+    }
+
+    private async EngineTask<List<string>> Remove(ClusterClient cluster)
+    {
+        var (admin, errors) = (new Admin(cluster), new List<(string Name, ErrorCode Error)>());
+        await cluster.Refresh(cluster.Shard.Now.PlusMs(_topics.Count > 0 ? TimeoutMs : 0));
+        foreach (var group in _groups)
+        {
+            errors.Add(($"group {group}", (await admin.DeleteGroup(group, TimeoutMs)).Error));
+        }
+        foreach (var topic in _topics)
+        {
+            var told = await admin.DeleteTopics([topic.Name], TimeoutMs);
+            errors.Add(($"topic {topic.Name}", told.Value?[0].Error ?? told.Error));
+        }
+        return errors.FindAll(static it => it.Error is not (ErrorCode.None or ErrorCode.GroupIdNotFound))
+            .ConvertAll(static it => $"{it.Name}: {ClientErrors.Words(it.Error)}");
+    }
+}

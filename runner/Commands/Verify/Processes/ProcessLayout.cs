@@ -1,0 +1,93 @@
+using System;
+using System.Buffers.Text;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Net.NetworkInformation;
+using System.Security.Cryptography;
+using Testbed.Foundation;
+using Testbed.Sim.Plans;
+
+namespace Testbed.Runner.Verifying;
+
+/// <summary>
+/// The addresses, ids and settings of a plan's processes. Each run has its own part of 127.0.0.0/8, so runs
+/// do not compete for ports. Node N advertises the address that ends in N, and listens at the one with N +
+/// 100.
+/// </summary>
+internal sealed class ProcessLayout(Plan plan, string folder)
+{
+    private const int HiddenOffset = 100;
+
+    private readonly string _network = $"127.{Random.Shared.Next(1, 255)}.{Random.Shared.Next(255)}";
+    private readonly int _port = FreePorts();
+    private readonly string _clusterId = NewId();
+    private readonly Dictionary<int, string> _voters = (plan.Format?.Voters ?? []).ToDictionary(
+        static id => id, static _ => NewId());
+
+    public string PathOf(NodePlan node, string suffix) => Path.Join(folder, $"node-{node.Id}{suffix}");
+
+    /// <summary>Returns a log directory. Its name in the plan need not be a safe path.</summary>
+    public string DiskOf(NodePlan node, string disk) =>
+        Path.Join(folder, "data", $"node-{node.Id}-disk-{node.Disks.ToList().IndexOf(disk) + 1}");
+
+    /// <summary>Returns the listeners of a node, the broker's first.</summary>
+    public IEnumerable<(string Name, NetworkAddress Advertised, NetworkAddress Bound)> Listeners(
+        NodePlan node) =>
+        new[] { (Name: "PLAINTEXT", Port: _port), (Name: "CONTROLLER", Port: _port + 1) }
+            .Where(it => it.Port == _port ? node.IsBroker : node.IsController)
+            .Select(it => (it.Name, Address(node.Id, it.Port), Address(node.Id + HiddenOffset, it.Port)));
+
+    /// <summary>A replaced disk must not get the directory id of the first voters.</summary>
+    public string[] FormatFlags(NodePlan node, bool isFirst) =>
+    [
+        "--cluster-id", _clusterId, "--ignore-formatted",
+        .. _voters.Count == 0 ? Array.Empty<string>()
+            : isFirst && _voters.ContainsKey(node.Id) ? ["--initial-controllers", InitialVoters]
+            : ["--no-initial-controllers"],
+    ];
+
+    public IEnumerable<string> Properties(NodePlan node, IEnumerable<KeyValuePair<string, string>> settings)
+    {
+        var replicas = Math.Min(3, plan.Nodes.Count(static it => it.IsBroker));
+        var controllers = plan.Controllers.Select(
+            it => $"{(_voters.Count == 0 ? $"{it}@" : "")}{Address(it.Value, _port + 1)}");
+        var quorum = _voters.Count == 0 ? "controller.quorum.voters" : "controller.quorum.bootstrap.servers";
+        var disks = node.Disks.Select(it => Path.GetRelativePath(folder, DiskOf(node, it)));
+        var advertised = Listeners(node).Select(static it => $"{it.Name}://{it.Advertised}");
+        (string Name, string Value)[] all =
+        [
+            ("node.id", $"{node.Id}"),
+            ("cluster.id", _clusterId),
+            ("process.roles", string.Join(',', node.Roles)),
+            ("log.dirs", string.Join(',', disks)),
+            ("listeners", string.Join(',', Listeners(node).Select(static it => $"{it.Name}://{it.Bound}"))),
+            ("advertised.listeners", string.Join(',', advertised)),
+            ("controller.listener.names", "CONTROLLER"),
+            (quorum, string.Join(',', controllers)),
+            ("http.listener", "none"),
+            .. settings.Select(static it => (it.Key, it.Value)),
+            ("offsets.topic.replication.factor", $"{replicas}"),
+            ("transaction.state.log.replication.factor", $"{replicas}"),
+            ("transaction.state.log.min.isr", $"{Math.Min(2, replicas)}"),
+        ];
+        return all.DistinctBy(static it => it.Name)
+            .Select(static it => $"{it.Name}={it.Value.Replace(@"\", @"\\").ReplaceLineEndings(@"\n")}");
+    }
+
+    private string InitialVoters =>
+        string.Join(',', _voters.Select(it => $"{it.Key}@{Address(it.Key, _port + 1)}:{it.Value}"));
+
+    private NetworkAddress Address(int host, int port) => new($"{_network}.{host}", port);
+
+    /// <summary>The first byte keeps the id from starting with a dash, like a flag.</summary>
+    private static string NewId() => Base64Url.EncodeToString([0x4C, .. RandomNumberGenerator.GetBytes(15)]);
+
+    /// <summary>A listener on all addresses would block a port in this run's network too.</summary>
+    private static int FreePorts()
+    {
+        var taken = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
+        return Enumerable.Range(Random.Shared.Next(12_000, 18_000), 1_000)
+            .First(port => taken.All(it => it.Port != port && it.Port != port + 1));
+    }
+}

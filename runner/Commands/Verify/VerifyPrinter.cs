@@ -1,0 +1,110 @@
+using System;
+using System.Collections.Generic;
+using System.Text.Json;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace Testbed.Runner.Verifying;
+
+/// <summary>Prints the progress and the results of runs, which may end on several threads.</summary>
+internal sealed class VerifyPrinter(Output output, bool isJson)
+{
+    private readonly ProgressLine _progress = new(output);
+    private readonly List<Verification> _running = [];
+    private readonly Lock _lock = new();
+    private int _passed;
+
+    public int FailedCount { get; private set; }
+
+    public Task ShowDuring(Task work) => _progress.ShowDuring(work, () =>
+    {
+        lock (_lock)
+        {
+            return _running is [var oldest, ..] ? oldest.Progress : "waiting for the cluster";
+        }
+    });
+
+    public void Tell(string line)
+    {
+        lock (_lock)
+        {
+            _progress.Clear();
+            output.Error.WriteLine(line);
+        }
+    }
+
+    public void OnBegan(Verification run)
+    {
+        lock (_lock)
+        {
+            _running.Add(run);
+            run.LeftOut.ForEach(it => Tell($"{run.Name}: left out: {it}"));
+        }
+    }
+
+    public void OnEnded(Verification run)
+    {
+        lock (_lock)
+        {
+            _running.Remove(run);
+            _progress.Clear();
+            (_passed, FailedCount) = run.Violation is null
+                ? (_passed + 1, FailedCount)
+                : (_passed, FailedCount + 1);
+            Print(json => Write(json, run), Describe(run));
+        }
+    }
+
+    public void Summarize(bool isInterrupted)
+    {
+        Print(Write, $"{_passed} passed, {FailedCount} failed{(isInterrupted ? ", interrupted" : "")}");
+
+        void Write(Utf8JsonWriter json)
+        {
+            json.WriteNumber("passed", _passed);
+            json.WriteNumber("failed", FailedCount);
+            json.WriteBoolean("interrupted", isInterrupted);
+        }
+    }
+
+    private void Print(Action<Utf8JsonWriter> fields, string text)
+    {
+        if (isJson)
+        {
+            output.WriteJsonObject(fields);
+        }
+        else
+        {
+            output.WriteLine(text);
+        }
+        output.Flush();
+    }
+
+    private static string Describe(Verification run)
+    {
+        var figures = $"{run.Acknowledged} records, {run.FaultCount} faults, longest pause "
+            + $"{run.LongestPauseMs} ms, {run.Seconds:F0} s";
+        return run.Violation is { } broken
+            ? $"{run.Name} FAILED: {figures}\n  broken promise {broken.Promise}\n  timeline: {run.Page}\n"
+                + $"  again: {run.Repeat}"
+            : $"{run.Name} ok: {figures}; {run.Page}";
+    }
+
+    private static void Write(Utf8JsonWriter json, Verification run)
+    {
+        json.WriteString("run", run.Name);
+        json.WriteBoolean("ok", run.Violation is null);
+        json.WriteNumber("acknowledged", run.Acknowledged);
+        json.WriteNumber("faults", run.FaultCount);
+        json.WriteNumber("longestPauseMs", run.LongestPauseMs);
+        json.WriteNumber("wallSeconds", run.Seconds);
+        json.WriteStrings("leftOut", run.LeftOut);
+        json.WriteString("folder", run.Folder);
+        if (run.Violation is { } broken)
+        {
+            json.WriteString("promise", broken.Promise.Id);
+            json.WriteString("violation", broken.Promise.Words);
+            json.WriteString("replay", run.Repeat);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+#!/bin/sh
+# Replaces the nodes of a running Kafka cluster with Testbed, or the reverse; see docs/migrating.md.
+# NODE_USE_TESTBED and NODE_USE_KAFKA run while a node is stopped, and choose the program of its next start.
+here=$(dirname "$0")
+. "$here/common.sh"
+case ${1:-}:$# in
+    try:2 | replace:[2-9] | replace:??* | back:[2-9] | back:??*) ;;
+    *) usage 'try NEW-ID | replace ID... | back ID...' ;;
+esac
+step=$1
+shift
+require_id "$@"
+
+if [ "$step" = back ]; then
+    require NODE_USE_KAFKA
+    NODE_UPGRADE=$NODE_USE_KAFKA exec "$here/rolling-upgrade.sh" "$@"
+fi
+
+require NODE_CHECK NODE_USE_TESTBED NODE_START
+require_full_view
+wait_until_healthy
+for id; do
+    hook "$NODE_CHECK" "$id"
+done
+if [ "$step" = replace ]; then
+    NODE_UPGRADE=$NODE_USE_TESTBED exec "$here/rolling-upgrade.sh" "$@"
+fi
+
+! is_broker "$1" && ! is_voter "$1" || fail "node $1 is already running. Give the id of a new broker"
+hook "$NODE_USE_TESTBED" "$1"
+hook "$NODE_START" "$1"
+retry is_broker "$1" || fail "broker $1 has not joined; see its log"
+tb verify --seconds "${TRY_SECONDS:-60}" || fail "the check has failed. Run remove-node.sh $1"
+say "broker $1 works in this cluster. add-node.sh $1 gives it replicas, and remove-node.sh $1 removes it"

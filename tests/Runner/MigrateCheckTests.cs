@@ -1,0 +1,63 @@
+using System.IO;
+using System.Linq;
+using Testbed.Runner.Migration;
+using Testbed.Wire.Messages;
+using Xunit;
+
+namespace Testbed.Tests.Runner;
+
+/// <summary>The obstacles that `testbed migrate check` finds.</summary>
+public sealed class MigrateCheckTests
+{
+    [Theory]
+    [InlineData("num.partitions=3", "")]
+    [InlineData("metric.reporters=com.example.Reporter", "")]
+    [InlineData("replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector", "")]
+    [InlineData("sasl.enabled.mechanisms=PLAIN,GSSAPI", "kerberos")]
+    [InlineData("remote.log.storage.system.enable=TRUE", "tiered-storage")]
+    [InlineData("authorizer.class.name=com.example.Authorizer", "plugin")]
+    [InlineData("group.consumer.assignors=range,com.example.Assignor", "plugin")]
+    [InlineData("num.partitions=none", "setting")]
+    public void A_setting_blocks_only_if_Testbed_lacks_it(string setting, string kinds)
+    {
+        using var folder = new TemporaryFolder();
+        Assert.Equal(kinds, Blocking(folder, setting));
+    }
+
+    [Theory]
+    [InlineData(1, "message-format")]
+    [InlineData(2, "")]
+    public void Old_messages_block(byte magic, string kinds)
+    {
+        using var folder = new TemporaryFolder();
+        Directory.CreateDirectory(folder.PathOf("t-0"));
+        File.WriteAllBytes(folder.PathOf("t-0/0.log"), [.. new byte[16], magic]);
+        Assert.Equal(kinds, Blocking(folder, ""));
+    }
+
+    [Theory]
+    [InlineData(0, 0, true)]
+    [InlineData(21, 21, true)]
+    [InlineData(25, 14, false)]
+    [InlineData(33, 30, false)]
+    [InlineData(33, 31, true)]
+    public void An_old_release_and_a_new_level_block(short supported, short finalized, bool isBlocking)
+    {
+        var node = new ApiVersionsResponse
+        {
+            SupportedFeatures = [new() { Name = "metadata.version", MaxVersion = supported }],
+            FinalizedFeatures = [new() { Name = "metadata.version", MaxVersionLevel = finalized }],
+        };
+        Assert.Equal(
+            isBlocking, ClusterObstacles.OfVersions("broker 1", node).Any(static it => it.IsBlocking));
+    }
+
+    private static string Blocking(TemporaryFolder folder, string setting)
+    {
+        var file = folder.PathOf("server.properties");
+        File.WriteAllLines(
+            file, ["node.id=1", "listeners=PLAINTEXT://127.0.0.1:1", $"log.dirs={folder.Path}", setting]);
+        return string.Join(
+            ',', NodeObstacles.Find(file).Where(static it => it.IsBlocking).Select(static it => it.Kind));
+    }
+}
