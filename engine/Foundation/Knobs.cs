@@ -144,6 +144,9 @@ internal sealed class Knobs(IKnobChoice choice)
 
     public int OffsetsPerWrite { get; } = choice.Of(Limits.OffsetsPerWrite, 1, 2);
 
+    /// <summary>1 if brokers list transactions in reverse in responses, as Kafka's brokers may.</summary>
+    public int ReversesTransactions { get; } = choice.Of(0, 1, 1);
+
     public int TransactionsPerRequest { get; } = choice.Of(Limits.TransactionsPerRequest, 1, 2);
 
     /// <summary>The first epoch of a new transactional id. After 32766 it gets a new producer id.</summary>

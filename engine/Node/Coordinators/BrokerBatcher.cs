@@ -15,7 +15,7 @@ namespace Testbed.Node.Coordinators;
 /// <param name="node">This node.</param>
 /// <param name="versionMin">The lowest version of the API that can express the requests.</param>
 /// <param name="pack">Builds a request from items.</param>
-/// <param name="unpack">Returns the results of a response, in the order of the items.</param>
+/// <param name="unpack">Returns the results of a response.</param>
 internal sealed class BrokerBatcher<TItem, TResponse, TResult>(
     NodeContext node,
     short versionMin,
@@ -32,11 +32,11 @@ internal sealed class BrokerBatcher<TItem, TResponse, TResult>(
     /// <summary>The start of the connections' client id.</summary>
     public string Purpose { get; init; } = "transactions";
 
-    /// <summary>Whether two items can be in one request; null if all can.</summary>
-    public Func<TItem, TItem, bool>? CanCombine { get; init; }
+    /// <summary>Whether two items can be in one request. Their results must be distinguishable.</summary>
+    public required Func<TItem, TItem, bool> CanCombine { get; init; }
 
-    /// <summary>Finds an item's result, for an API whose responses may have another order.</summary>
-    public Func<TItem, TResult, bool>? Matches { get; init; }
+    /// <summary>Finds an item's result. Kafka lists results in the order of their completion.</summary>
+    public required Func<TItem, TResult, bool> Matches { get; init; }
 
     /// <summary>Completes with the item's result, or with null if the broker did not respond.</summary>
     public EngineOp<TResult?> Send(NodeId broker, TItem item)
@@ -72,17 +72,12 @@ internal sealed class BrokerBatcher<TItem, TResponse, TResult>(
             var batch = new List<(TItem Item, EngineOp<TResult?> Result)>();
             while (batch.Count < node.Shard.Knobs.TransactionsPerRequest
                 && link.Queued.TryPeek(out var next)
-                && (CanCombine is null || batch.TrueForAll(one => CanCombine(one.Item, next.Item))))
+                && batch.TrueForAll(one => CanCombine(one.Item, next.Item)))
             {
                 batch.Add(link.Queued.Dequeue());
             }
             var results = await Ask(broker, link, batch.ConvertAll(static one => one.Item));
-            for (var i = 0; i < batch.Count; i++)
-            {
-                var (item, result) = batch[i];
-                result.Complete(
-                    Matches is null ? results.ElementAtOrDefault(i) : results.Find(it => Matches(item, it)));
-            }
+            batch.ForEach(one => one.Result.Complete(results.Find(it => Matches(one.Item, it))));
         }
         link.IsSending = false;
     }

@@ -19,9 +19,13 @@ internal sealed class MarkerSender(NodeContext node, MarkerWriter local)
 
     private readonly BrokerBatcher<Marker, WriteTxnMarkersResponse, MarkerResult> _brokers = new(
         node,
-        versionMin: 2,
+        versionMin: 1,
         static markers => new WriteTxnMarkersRequest { Markers = markers },
-        static response => response.Markers);
+        static response => response.Markers)
+    {
+        CanCombine = static (one, other) => one.ProducerId != other.ProducerId,
+        Matches = static (marker, result) => marker.ProducerId == result.ProducerId,
+    };
 
     /// <summary>
     /// Retries until each partition has committed the marker or is deleted, or until

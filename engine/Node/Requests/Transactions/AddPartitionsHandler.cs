@@ -55,7 +55,7 @@ internal sealed class AddPartitionsHandler(NodeContext node, TransactionCoordina
             var results = new List<AddPartitionsToTxnResponseResult>();
             foreach (var started in request.Transactions.ConvertAll(one => Decide(one, isOfBroker: true)))
             {
-                results.Add(await started);
+                results.Insert(node.Shard.Knobs.ReversesTransactions > 0 ? 0 : results.Count, await started);
             }
             return new AddPartitionsToTxnResponse { ResultsByTransaction = results };
         }

@@ -9,7 +9,7 @@ namespace Testbed.Node.Requests.Transactions;
 
 /// <summary>
 /// Handles WriteTxnMarkers, versions 1 and 2. Transaction coordinators send it, and so do operators who abort
-/// a hanging transaction (KIP-664). Markers beyond the limit get no result, so their sender retries them.
+/// a hanging transaction (KIP-664). Markers beyond the limit time out, so that their sender retries them.
 /// </summary>
 internal sealed class WriteTxnMarkersHandler(MarkerWriter writer) : AwaitingHandler<WriteTxnMarkersRequest>
 {
@@ -22,6 +22,9 @@ internal sealed class WriteTxnMarkersHandler(MarkerWriter writer) : AwaitingHand
         {
             response.Markers.Add(await appended);
         }
+        var rest = new WriteTxnMarkersRequest { Markers = request.Markers[markers.Count..] };
+        response.Markers.AddRange(
+            WriteTxnMarkersResponse.Failure(rest, access.Version, ErrorCode.RequestTimedOut, null).Markers);
         return response;
     }
 }

@@ -29,7 +29,11 @@ internal sealed class WriteVerifier(NodeContext node, AddPartitionsHandler local
         node,
         versionMin: 4,
         static questions => new AddPartitionsToTxnRequest { Transactions = questions },
-        static response => response.ResultsByTransaction);
+        static response => response.ResultsByTransaction)
+    {
+        CanCombine = static (one, other) => one.TransactionalId != other.TransactionalId,
+        Matches = static (question, reply) => question.TransactionalId == reply.TransactionalId,
+    };
 
     private bool _isStopped;
 

@@ -103,13 +103,16 @@ internal sealed record TransactionCall(
         });
     }
 
-    private static IEnumerable<TransactionCall> AddOfBroker(AddPartitionsToTxnRequestTransaction add, int at)
+    private static IEnumerable<TransactionCall> AddOfBroker(AddPartitionsToTxnRequestTransaction add)
     {
         var (all, sender) = (PartitionsOf(add.Topics), new ProducerStamp(add.ProducerId, add.ProducerEpoch));
         return all.Select(one => new TransactionCall(
             add.TransactionalId,
             rules => add.VerifyOnly ? rules.Verify(sender, one) : rules.Add(sender, all, isVersion2: true),
-            told => ErrorIn(((AddPartitionsToTxnResponse)told).ResultsByTransaction[at].TopicResults, one))
+            told => ErrorIn(
+                ((AddPartitionsToTxnResponse)told).ResultsByTransaction
+                    .Single(it => it.TransactionalId == add.TransactionalId).TopicResults,
+                one))
         {
             Flaw = term => FlawOf(one, all, partition => Missing(term, partition)),
         });
