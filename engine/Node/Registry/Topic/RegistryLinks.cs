@@ -1,6 +1,7 @@
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
+using Testbed.Node.Metadata;
 using Testbed.Node.Requests;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -15,6 +16,7 @@ internal sealed class RegistryLinks(NodeContext node)
     private const short FirstVersionWithTopicIds = 13;
 
     private readonly ConnectionPool _pool = new(node.Shard, node.ToBrokers(RegistryTraffic.ClientPrefix));
+    private NodeId _onKafka = NodeId.None;    // the leader that could not take the last append
 
     public bool IsStopped { get; private set; }
 
@@ -34,7 +36,16 @@ internal sealed class RegistryLinks(NodeContext node)
         var options = request is ProduceRequest or FetchRequest
             ? new RequestOptions(TransferMs, FirstVersionWithTopicIds)
             : new RequestOptions(QueryMs);
+        // Kafka would ignore the condition of an append, so two schemas could get one id.
+        if (request is ProduceRequest)
+        {
+            options = options with { Suits = static it => !KafkaControllers.IsKafka(it) };
+        }
         var outcome = await _pool.Get(address, lane).Send<TResponse>(request, options);
+        if (request is ProduceRequest)
+        {
+            _onKafka = outcome.Status == RequestStatus.Unsupported ? broker : NodeId.None;
+        }
         return outcome.TryResponse(out var response) ? response : null;
     }
 
@@ -42,6 +53,7 @@ internal sealed class RegistryLinks(NodeContext node)
     public string Explain(TopicImage topic, ErrorCode error) =>
         topic.Partitions[0].Leader is var leader && leader == NodeId.None ? "it has no leader"
         : error != ErrorCode.NetworkException ? $"its leader, broker {leader}, reports {error.KafkaName()}"
+        : leader == _onKafka ? $"its leader, broker {leader}, runs Kafka; let a Testbed broker lead it"
         : $"its leader, broker {leader}, does not respond at {AddressOf(leader)}"
             + (_pool.LoginProblem is { } problem ? $" ({problem})" : "");
 
