@@ -45,7 +45,7 @@ internal sealed class KeyedReader(ClientContext client, ExpectedTopic topic)
         {
             client.Check(KeyedRecord.Read(record) is { } read
                 ? topic.Latest.OnRead(read.Key, read.Number)
-                    ?? topic.Values.OnRead(read.Key, read.Number, record)
+                    ?? topic.Values.OnRead(read.Key, read.Number, record, client.Expected.IsDamaged)
                 : new BrokenPromise("unsent-read", $"offset {record.Offset} holds a record never sent"));
         }
     }

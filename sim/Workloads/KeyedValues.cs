@@ -29,13 +29,14 @@ internal sealed class KeyedValues(string name)
     /// <summary>
     /// Compares a consumed record with the sent one. The caller has checked that it was sent.
     /// </summary>
-    public BrokenPromise? OnRead(long key, long number, in ConsumedRecord record)
+    public BrokenPromise? OnRead(long key, long number, in ConsumedRecord record, bool isDamaged = false)
     {
         var sent = _sent[(key, number)];
         var wrong = (sent.Content != ContentOf(record.Value), sent.TimestampMs != record.TimestampMs) switch
         {
             (true, _) => "another value",
             (_, true) => $"timestamp {record.TimestampMs}, not {sent.TimestampMs}",
+            _ when isDamaged => null,    // no checksum covers a batch's offset, and compaction allows gaps
             _ when sent.Offset is { } told && told != record.Offset => $"offset {record.Offset}, not {told}",
             _ => null,
         };
