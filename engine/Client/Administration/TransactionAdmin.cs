@@ -17,7 +17,7 @@ internal sealed class TransactionAdmin(ClusterClient cluster)
     private const short PatternVersionMin = 2;
 
     // The transaction timeout in the fencing request. No transaction uses it, and every broker allows it.
-    private const int FencingTimeoutMs = 1;
+    private const int FencingTimeoutMs = 5_000;    // Kafka also limits its append by this (KAFKA-16047)
 
     /// <summary>Queries every broker, because each knows only the ids that it coordinates.</summary>
     public async EngineTask<AdminResult<IReadOnlyList<TransactionListing>>> List(
