@@ -12,6 +12,7 @@ namespace Testbed.Sim.Real;
 internal sealed class RealPlan
 {
     private const string Durability = "durability";
+    private const string Heartbeat = "broker.heartbeat.interval.ms";
     private const string Unseen = "clients cannot tell its effect from a loss";
 
     private readonly bool _hasKafka;
@@ -116,7 +117,10 @@ internal sealed class RealPlan
                 given = first is null ? given.Remove(name) : given.SetItem(name, first);
             }
         }
-        return Fit(given);
+        var isQuick = _hasKafka && given.ContainsKey(Heartbeat);
+        return Keeps(!isQuick, $"{Heartbeat} and its session: Kafka uses it as a timeout, and may not start")
+            ? Fit(given)
+            : Fit(given.Remove(Heartbeat).Remove("broker.session.timeout.ms"));
     }
 
     private static bool Forgets(string setting) =>

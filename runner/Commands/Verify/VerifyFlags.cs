@@ -103,9 +103,12 @@ internal sealed class VerifyFlags
 
     private void Validate(CommandResult result, Option[] ofCluster)
     {
-        var isExisting = ofCluster.Any(it => FlagRules.IsGiven(result, it));
         var plans = result.GetValue(Plans) ?? [];
-        bool[] modes = [isExisting, plans.Length > 0, FlagRules.IsGiven(result, Seeds)];
+        var hasSeeds = FlagRules.IsGiven(result, Seeds);
+        var hasProfile = Environment.GetEnvironmentVariable(Profiles.Variable) is [_, ..];
+        var isExisting = ofCluster.Any(it => FlagRules.IsGiven(result, it))
+            || (hasProfile && !hasSeeds && plans.Length == 0);
+        bool[] modes = [isExisting, plans.Length > 0, hasSeeds];
         if (plans.FirstOrDefault(static it => it.StartsWith('-')) is { } unknown)
         {
             result.AddError($"there is no flag '{unknown}'.");
@@ -114,11 +117,15 @@ internal sealed class VerifyFlags
         {
             result.AddError("give exactly one of a plan file, --seed and --bootstrap-server.");
         }
-        FlagRules.Allow(result, Prefix, ofCluster);
-        FlagRules.Allow(result, Seconds, [Seeds, .. ofCluster]);
-        foreach (var flag in new Option[] { _nodes, _restartAs, Jobs })
+        else
         {
-            Array.ForEach(ofCluster, other => FlagRules.Exclude(result, flag, other));
+            Option[] unfit =
+                isExisting ? [_nodes, _restartAs, Jobs] : hasSeeds ? [Prefix] : [Prefix, Seconds];
+            var mode = isExisting ? "an existing cluster" : hasSeeds ? "--seed" : "a plan file";
+            foreach (var flag in unfit.Where(it => FlagRules.IsGiven(result, it)))
+            {
+                result.AddError($"{flag.Name} does not go with {mode}.");
+            }
         }
     }
 }

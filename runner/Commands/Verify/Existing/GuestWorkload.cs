@@ -155,6 +155,10 @@ internal sealed class GuestWorkload(ClientSession session, string prefix)
 
     private bool Allows(string subject, ErrorCode error, string? message = null)
     {
+        if (error.IsRetriable())
+        {
+            throw new CommandException($"{subject}: {error.KafkaName()}. Wait for a healthy cluster.");
+        }
         if (error != ErrorCode.None)
         {
             LeftOut.Add($"{subject}: {ClientErrors.Words(error, message).TrimEnd('.')}");
