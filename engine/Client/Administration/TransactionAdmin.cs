@@ -16,8 +16,8 @@ internal sealed class TransactionAdmin(ClusterClient cluster)
     private const short DurationVersionMin = 1;
     private const short PatternVersionMin = 2;
 
-    // The transaction timeout in the fencing request. No transaction uses it, and every broker allows it.
-    private const int FencingTimeoutMs = 5_000;    // Kafka also limits its append by this (KAFKA-16047)
+    // No transaction uses this timeout, but Kafka limits the append of the new epoch by it (KAFKA-16047).
+    private const int FencingTimeoutMs = 5_000;
 
     /// <summary>Queries every broker, because each knows only the ids that it coordinates.</summary>
     public async EngineTask<AdminResult<IReadOnlyList<TransactionListing>>> List(
@@ -65,8 +65,13 @@ internal sealed class TransactionAdmin(ClusterClient cluster)
     {
         var options =
             new TransactionalOptions { TransactionalId = id, TransactionTimeoutMs = FencingTimeoutMs };
-        var given = await new TransactionalRequests(cluster, options)
-            .Init(ProducerIdentity.None, cluster.Shard.Now.PlusMs(timeoutMs));
+        var deadline = cluster.Shard.Now.PlusMs(timeoutMs);
+        var given = await new TransactionalRequests(cluster, options).Init(ProducerIdentity.None, deadline);
+        if (given.Error == ErrorCode.InvalidTransactionTimeout)
+        {
+            given = await new TransactionalRequests(cluster, options with { TransactionTimeoutMs = 1 })
+                .Init(ProducerIdentity.None, deadline);
+        }
         return ResultOf(given).With(response =>
             new FencingOutcome(id, new(new ProducerId(response.ProducerId), response.ProducerEpoch)));
     }
