@@ -59,7 +59,8 @@ internal sealed class DueWork
             && bool.Parse(values.BrokerText("log.cleaner.enable")) && IsDirty(replica, segments))
         {
             var firstDirty = Offset.Max(replica.Partition.CompactedEnd, log.StartOffset);
-            yield return new("compact from offset", firstDirty, _backoffMsMax);
+            // Retention may delete the input of a compaction, which then waits for its next turn.
+            yield return new("compact from offset and segment", (firstDirty, segments[0].Base), _backoffMsMax);
         }
         if (segments[^1].File is var active && active.DurableLength < active.Length)
         {
