@@ -2,7 +2,6 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
-using Testbed.Models.Histories;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
 

@@ -1,6 +1,7 @@
 using System.IO;
 using System.Text.RegularExpressions;
 using System.Threading.Tasks;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Planted;

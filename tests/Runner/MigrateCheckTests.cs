@@ -1,6 +1,7 @@
 using System.IO;
 using System.Linq;
 using Testbed.Runner.Migration;
+using Testbed.Tests.Shared;
 using Testbed.Wire.Messages;
 using Xunit;
 

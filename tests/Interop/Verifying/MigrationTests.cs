@@ -2,6 +2,7 @@ using System;
 using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Interop;

@@ -3,6 +3,7 @@ using System.IO;
 using System.Linq;
 using System.Text.Json.Nodes;
 using System.Threading.Tasks;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Interop;

@@ -1,6 +1,5 @@
 using System.Linq;
 using Testbed.Client;
-using Testbed.Foundation;
 using Testbed.Node.Authorization;
 using Testbed.Node.Metadata;
 using Testbed.Sim;
@@ -115,8 +114,9 @@ public sealed class MixedClusterTests
     private void Append(params IMetadataRecord[] records)
     {
         _bench.World.RunForMs(1_000);
-        _bench.World.Node(_bench.Controller)
-            .Shard!.Post(new ClosureWork(() => _bench.Node(_bench.Controller).Quorum!.Append(records)), 0);
+        var quorum = _bench.Node(_bench.Controller).Quorum!;
+        _bench.World.Node(_bench.Controller).Shard!
+            .Post(new ClosureWork(() => _ = quorum.Append(records)), 0);
         Assert.True(_bench.World.RunForMs(1_000));
     }
 }

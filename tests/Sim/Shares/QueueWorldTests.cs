@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using Testbed.Models.Checking;
 using Testbed.Models.Shares;
 using Testbed.Tests.Shared;

@@ -28,6 +28,7 @@ internal sealed class GuardedProcess : IDisposable
         {
             StartInfo = new("setsid", ["sh", "-c", $"{Guard} {string.Join(" && ", lines)}", log])
             {
+                UseShellExecute = false,
                 RedirectStandardInput = true,
                 WorkingDirectory = Path.GetDirectoryName(log),
             },

@@ -70,7 +70,7 @@ internal sealed class ProcessCluster : IRealCluster, IFaultTarget, IDisposable
 
     public IFaultMachine Machine(int node) => _machines.Single(it => it.Node.Id.Value == node);
 
-    public void Crash(SimNode machine, CrashKind kind, CrashDamage damage) => machine.Crash(kind);
+    void IFaultTarget.Crash(SimNode machine, CrashKind kind, CrashDamage damage) => machine.Crash(kind);
 
     public void Dispose() => _machines.ForEach(static it => it.Dispose());
 
