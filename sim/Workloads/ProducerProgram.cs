@@ -101,11 +101,13 @@ internal sealed class ProducerProgram : IProduceListener
     /// <summary>
     /// Handles a record whose outcome is unknown. OUT_OF_ORDER_SEQUENCE_NUMBER is a violation unless an
     /// earlier send failed, because the broker must either append a retried batch or detect the duplicate.
+    /// A real broker is excused, because Kafka remembers only a producer's last batch after a restart.
     /// </summary>
     private void OnUnknown(SentRecord sent, in ProduceResult result)
     {
         sent.Operation.OnEnded(Outcome.Unknown, _client.Expected.Now);
-        if (result.Error == ErrorCode.OutOfOrderSequenceNumber && !_hasGivenUp && !_client.Expected.IsDamaged)
+        if (result.Error == ErrorCode.OutOfOrderSequenceNumber && !_hasGivenUp
+            && _client.Expected is { IsDamaged: false, IsReal: false })
         {
             var words = $"the broker did not recognize a retried batch: {sent.Record} is out of order";
             _client.Check(new BrokenPromise("T1", words));

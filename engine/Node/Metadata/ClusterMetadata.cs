@@ -54,8 +54,9 @@ public sealed class ClusterMetadata(IShard shard) : IMetadataListener
             return;    // some components have already stopped and would miss the update
         }
         var topics = new SortedSet<Uuid>();
+        Transaction = new MetadataTransaction();
         AddAll(topics);
-        (Image, Transaction) = (new(), new());
+        Image = new MetadataImage();
         Apply(end, records);
         AddAll(topics);
         Tell(topics);

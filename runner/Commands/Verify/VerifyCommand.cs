@@ -89,7 +89,7 @@ internal sealed class VerifyCommand(VerifyFlags flags, ParseResult parsed, Verif
             $"--seed {seed}",
             new RealPlan(RealPlanDraw.Of(seed, parsed.GetValue(flags.Seconds) * 1_000, hasKafka), hasKafka)));
 
-    private Verification Prepare(string name, string source, RealPlan real, NodePrograms programs)
+    private VerifyRun Prepare(string name, string source, RealPlan real, NodePrograms programs)
     {
         if (!real.Plan.Clients.Any(static it => it is ProducerPlan or TransactionalProducerPlan))
         {
@@ -101,9 +101,9 @@ internal sealed class VerifyCommand(VerifyFlags flags, ParseResult parsed, Verif
             real.LeftOut.Add(
                 $"the programs after the first {real.Plan.Nodes.Count}: the plan has no more nodes");
         }
-        var folder = Verification.NewFolder(parsed.GetRequiredValue(flags.Folder), name);
+        var folder = VerifyRun.NewFolder(parsed.GetRequiredValue(flags.Folder), name);
         PlanFile.Write(Path.Join(folder, "plan.json"), real.Plan);
-        return new Verification(name, real.Plan, folder)
+        return new VerifyRun(name, real.Plan, folder)
         {
             LeftOut = real.LeftOut,
             Repeat = $"testbed verify {source}{flags.Given(parsed)}",
@@ -119,8 +119,8 @@ internal sealed class VerifyCommand(VerifyFlags flags, ParseResult parsed, Verif
         try
         {
             var plan = await guest.Create((parsed.GetValue(flags.Seconds) ?? VerifyFlags.SecondsMax) * 1_000);
-            var folder = Verification.NewFolder(parsed.GetRequiredValue(flags.Folder), guest.Name);
-            var run = new Verification(guest.Name, plan, folder)
+            var folder = VerifyRun.NewFolder(parsed.GetRequiredValue(flags.Folder), guest.Name);
+            var run = new VerifyRun(guest.Name, plan, folder)
             {
                 LeftOut = guest.LeftOut,
                 Repeat = $"testbed verify{flags.Given(parsed)}",

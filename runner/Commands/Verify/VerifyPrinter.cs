@@ -10,7 +10,7 @@ namespace Testbed.Runner.Verifying;
 internal sealed class VerifyPrinter(Output output, bool isJson)
 {
     private readonly ProgressLine _progress = new(output);
-    private readonly List<Verification> _running = [];
+    private readonly List<VerifyRun> _running = [];
     private readonly Lock _lock = new();
     private int _passed;
 
@@ -33,7 +33,7 @@ internal sealed class VerifyPrinter(Output output, bool isJson)
         }
     }
 
-    public void OnBegan(Verification run)
+    public void OnBegan(VerifyRun run)
     {
         lock (_lock)
         {
@@ -42,7 +42,7 @@ internal sealed class VerifyPrinter(Output output, bool isJson)
         }
     }
 
-    public void OnEnded(Verification run)
+    public void OnEnded(VerifyRun run)
     {
         lock (_lock)
         {
@@ -80,7 +80,7 @@ internal sealed class VerifyPrinter(Output output, bool isJson)
         output.Flush();
     }
 
-    private static string Describe(Verification run)
+    private static string Describe(VerifyRun run)
     {
         var figures = $"{run.Acknowledged} records, {run.FaultCount} faults, longest pause "
             + $"{run.LongestPauseMs} ms, {run.Seconds:F0} s";
@@ -90,7 +90,7 @@ internal sealed class VerifyPrinter(Output output, bool isJson)
             : $"{run.Name} ok: {figures}; {run.Page}";
     }
 
-    private static void Write(Utf8JsonWriter json, Verification run)
+    private static void Write(Utf8JsonWriter json, VerifyRun run)
     {
         json.WriteString("run", run.Name);
         json.WriteBoolean("ok", run.Violation is null);

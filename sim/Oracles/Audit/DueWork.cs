@@ -60,7 +60,7 @@ internal sealed class DueWork
         {
             var firstDirty = Offset.Max(replica.Partition.CompactedEnd, log.StartOffset);
             // Retention may delete the input of a compaction, which then waits for its next turn.
-            yield return new("compact from offset and segment", (firstDirty, segments[0].Base), _backoffMsMax);
+            yield return new("compact from offset and base", (firstDirty, segments[0].Base), _backoffMsMax);
         }
         if (segments[^1].File is var active && active.DurableLength < active.Length)
         {

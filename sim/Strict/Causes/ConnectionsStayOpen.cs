@@ -22,7 +22,8 @@ internal sealed class ConnectionsStayOpen(Cluster cluster, Disturbances disturba
 
     public void OnResponse(ServedCall call)
     {
-        if (cluster.Plan.Security is { ReauthMs: > 0 } && call.Api == ApiKey.Envelope)
+        if (cluster.Plan.Security is { ReauthMs: > 0 } && call.Exchange.Policy.IsOfController
+            && (call.Api == ApiKey.Envelope || ErrorCauses.IsDecided(call.Api)))
         {
             _answeredAt[(call.Node, call.Exchange.Remote)] = cluster.World.Now;
         }

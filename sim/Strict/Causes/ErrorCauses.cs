@@ -27,6 +27,12 @@ internal static class ErrorCauses
     private static bool LacksShares(ServedCall call, ClientPlan? client) =>
         client is SharePlan && !(call.Server.Running?.Metadata.Image.FeatureLevel(Features.ShareVersion) > 0);
 
+    /// <summary>Whether nodes send this request to the active controller.</summary>
+    public static bool IsDecided(ApiKey api) => api is ApiKey.BrokerRegistration or ApiKey.BrokerHeartbeat
+        or ApiKey.ControllerRegistration or ApiKey.AlterPartition or ApiKey.AllocateProducerIds
+        or ApiKey.AssignReplicasToDirs or ApiKey.UpdateRaftVoter or ApiKey.CreateTopics
+        or ApiKey.DescribeQuorum;
+
     private static bool IsConditional(ServedCall call) =>
         call.Request is ProduceRequest { TopicData: [{ PartitionData: [{ ExpectedEnd: >= 0 }] }] };
 
@@ -37,9 +43,10 @@ internal static class ErrorCauses
 
     private static ErrorCause OfControllers(ServedCall call, ErrorCode error) => error switch
     {
+        // The model of the controller judges its decisions, with or without an envelope.
+        not ErrorCode.NotController when IsDecided(call.Api) => ErrorCause.Protocol,
         ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch or ErrorCode.UnknownLeaderEpoch
             or ErrorCode.NotController or ErrorCode.IneligibleReplica => ErrorCause.Fault,
-
         // A new controller asks each bootstrap server for the leader, also itself.
         ErrorCode.InvalidRequest when call.Sender == call.Node => ErrorCause.Fault,
 

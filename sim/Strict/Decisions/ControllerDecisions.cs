@@ -76,7 +76,9 @@ internal sealed class ControllerDecisions(Cluster cluster, Disturbances disturba
 
     public void OnResponse(ServedCall call, IResponse response)
     {
-        if (IsForwarded(call.Api) && response.ThrottleTimeMs == 0
+        var isInactive =
+            call.Exchange.Policy.IsOfController && call.Errors is [] or [ErrorCode.NotController, ..];
+        if (IsForwarded(call.Api) && !isInactive && response.ThrottleTimeMs == 0
             && call.Errors is not [ErrorCode.RequestTimedOut or ErrorCode.ClusterAuthorizationFailed, ..]
             && call.Request is not ElectLeadersRequest { TopicPartitions: null }    // may have no error field
             && !_answers.Contains(

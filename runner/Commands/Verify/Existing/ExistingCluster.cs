@@ -50,7 +50,7 @@ internal sealed class ExistingCluster : IRealCluster, IDisposable
                 .FirstOrDefault(ClusterWatcher.Id + 1 + _standIns.Count);
             node = _time.World.AddNode(new NodeId(id), static _ => { }, new() { Host = $"{broker}" });
             node.View = new LeaderView([]);
-            new StandIn(_time, node.Shard!).Serve(broker, _security.Connections);
+            new NodeStandIn(_time, node.Shard!).Serve(broker, _security.Connections);
             _standIns.Add(broker, node);
         }
         return node;

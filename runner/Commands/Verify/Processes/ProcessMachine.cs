@@ -26,7 +26,7 @@ internal sealed class ProcessMachine : IFaultMachine, IDisposable
     private readonly List<string> _wiped = [];    // the disks to empty before the next start
     private ImmutableSortedDictionary<string, string> _settings;
     private GuardedProcess? _process;
-    private StandIn? _standIn;
+    private NodeStandIn? _standIn;
     private bool _isStopping;
 
     public ProcessMachine(ProcessCluster cluster, NodePlan plan)
@@ -80,7 +80,7 @@ internal sealed class ProcessMachine : IFaultMachine, IDisposable
     private void Start(SimShard shard)
     {
         CloseGates();
-        (_standIn, _isStopping, shard.Died) = (new StandIn(_cluster.Time, shard), false, Kill);
+        (_standIn, _isStopping, shard.Died) = (new NodeStandIn(_cluster.Time, shard), false, Kill);
         foreach (var (_, advertised, bound) in Layout.Listeners(_plan))
         {
             _standIn.Serve(bound, ConnectionSecurity.Plaintext);

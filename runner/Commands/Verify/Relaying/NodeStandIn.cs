@@ -16,7 +16,7 @@ namespace Testbed.Runner.Verifying;
 ///   node --real socket--> gate, its stand-in --simulated link--> other stand-in --real socket--> other node
 /// </code>
 /// </summary>
-internal sealed class StandIn(RealTime time, SimShard shard)
+internal sealed class NodeStandIn(RealTime time, SimShard shard)
 {
     private const long ConnectMaxMs = 10_000;
 

@@ -17,7 +17,7 @@ using Testbed.Sim.Recording;
 namespace Testbed.Runner.Verifying;
 
 /// <summary>One run of `testbed verify`, on a thread of its own, and the files that it leaves.</summary>
-internal sealed class Verification(string name, Plan plan, string folder)
+internal sealed class VerifyRun(string name, Plan plan, string folder)
 {
     private const int MessagesMax = 150_000;
 
