@@ -12,7 +12,7 @@ namespace Testbed.Log;
 internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoader loader)
 {
     /// <summary>A log that has closed during the search has no segments, but may have the record.</summary>
-    private TimeSearchResult NotFound => new(store.HasActive ? IoStatus.Ok : IoStatus.Failed, null);
+    private TimeSearchResult NotFound => new(store.IsClosed ? IoStatus.Failed : IoStatus.Ok, null);
 
     /// <summary>
     /// The first record in [start, bound) with a timestamp of at least <paramref name="timestampMs"/>.

@@ -34,6 +34,8 @@ internal sealed class LogStore(
 
     public bool HasActive => _segments.Count > 0;
 
+    public bool IsClosed { get; private set; }
+
     public Segment Active => _segments[^1];
 
     /// <summary>The total size of all segments.</summary>
@@ -179,6 +181,7 @@ internal sealed class LogStore(
 
     public void CloseAll()
     {
+        IsClosed = true;
         if (_segments.Count > 0)
         {
             RemoveRange(0, _segments.Count);
