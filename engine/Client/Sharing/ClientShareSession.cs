@@ -71,7 +71,8 @@ internal sealed class ClientShareSession(NodeId node, string memberId, ShareOpti
             MaxWaitMs = options.FetchWaitMs,
             MinBytes = options.FetchBytesMin,
             MaxBytes = options.FetchBytesMax,
-            MaxRecords = options.PollRecordsMax,
+            MaxRecords =
+                (int)long.Clamp(options.RecordsLeft?.Invoke() ?? int.MaxValue, 1, options.PollRecordsMax),
             BatchSize = options.PollRecordsMax,
             ShareAcquireMode = (sbyte)(options.IsRecordLimitStrict ? 1 : 0),
             Topics = [.. named],

@@ -23,6 +23,9 @@ public sealed record ShareOptions
     /// </summary>
     public int PollRecordsMax { get; init; } = 500;
 
+    /// <summary>Returns how many more records the caller wants; null for no limit.</summary>
+    internal Func<long?>? RecordsLeft { get; init; }
+
     /// <summary>share.acquire.mode=record_limit (KIP-1206; Kafka 4.2).</summary>
     public bool IsRecordLimitStrict { get; init; }
 

@@ -53,10 +53,11 @@ internal sealed class ListGroupsCommand(Output output)
             return;
         }
 
+        var width = groups.Select(static it => it.Id.Length).Append(20).Max();
         foreach (var (id, protocol, _, kind) in groups.Prepend(new("GROUP", "PROTOCOL", "", "TYPE")))
         {
-            output.WriteLine(
-                $"{id,-20} {CultureInfo.InvariantCulture.TextInfo.ToTitleCase(kind),-20} {protocol}");
+            var title = CultureInfo.InvariantCulture.TextInfo.ToTitleCase(kind);
+            output.WriteLine($"{id.PadRight(width)} {title,-20} {protocol}");
         }
     }
 

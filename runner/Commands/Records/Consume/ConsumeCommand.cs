@@ -93,8 +93,9 @@ internal sealed class ConsumeCommand
                 cluster => new ReadingPlanner(cluster, topic, _options.Isolation)
                     .Plan(_partition, _begin, _exitsAtEnd), cancel));
         }
-        IConsumeSource source =
-            _share is var (share, verdict) ? await ShareSource.Begin(session, share, verdict, topics, cancel)
+        IConsumeSource source = _share is var (share, verdict)
+            ? await ShareSource.Begin(
+                session, share with { RecordsLeft = () => _countMax - _count }, verdict, topics, cancel)
             : _group is null ? await PlannedSource.Begin(session, _options, plans, cancel)
             : await GroupSource.Begin(session, _group, _options, topics, cancel);
         var isInterrupted = false;
@@ -148,7 +149,11 @@ internal sealed class ConsumeCommand
             }
             else if (poll.Error != ErrorCode.None)
             {
-                throw GroupAdminQueries.Failure(_group!.GroupId, poll.Error);
+                throw poll.Error is ErrorCode.GroupIdNotFound or ErrorCode.InconsistentGroupProtocol
+                    ? new CommandException(
+                        $"group '{_group!.GroupId}': {poll.Error.KafkaName()}: it is of another kind, or has "
+                            + "other assignors; see testbed list-groups. A share group needs share-consume")
+                    : GroupAdminQueries.Failure(_group!.GroupId, poll.Error);
             }
             if (poll.Records.Count > 0)
             {

@@ -10,15 +10,18 @@ namespace Testbed.Runner;
 
 /// <summary>
 /// Reads topics as a member of a share group. Acknowledges records only after they are printed, and releases
-/// the others on exit.
+/// the others on exit. Renews their locks while a slow reader holds up the printing.
 /// </summary>
 internal sealed class ShareSource(
     ClientSession session, ShareConsumer consumer, string group, AcknowledgeType verdict) : IConsumeSource
 {
     private const int EndMs = 10_000;
+    private const int LookMs = 250;
 
     private IReadOnlyList<ShareRecord> _polled = [];
     private List<(ShareRecord Record, AcknowledgeType Type)> _verdicts = [];    // for a prefix of _polled
+    private IReadOnlyList<ShareRecord> _held = [];    // the shard's view of _polled, until its verdicts
+    private Instant _lockedAt;
 
     public string? Warning { get; private set; }
 
@@ -34,14 +37,16 @@ internal sealed class ShareSource(
         {
             var member = new ShareConsumer(cluster, options);
             member.Subscribe(topics);
-            return new ShareSource(session, member, options.GroupId, verdict);
+            var source = new ShareSource(session, member, options.GroupId, verdict);
+            _ = source.KeepLocks(cluster);
+            return source;
         }
     }
 
     public async Task<ConsumerPoll> Poll(long waitMs, CancellationToken cancel)
     {
         PostVerdicts();
-        var poll = await session.Run(_ => consumer.Poll(waitMs), cancel);
+        var poll = await session.Run(cluster => Acquire(cluster, waitMs), cancel);
         _polled = poll.Records;
         return poll switch
         {
@@ -74,6 +79,27 @@ internal sealed class ShareSource(
                 + ClientErrors.Words(result.Error);
     }
 
+    private async EngineTask<SharePoll> Acquire(ClusterClient cluster, long waitMs)
+    {
+        var poll = await consumer.Poll(waitMs);
+        (_held, _lockedAt) = (poll.Records, cluster.Shard.Now);
+        return poll;
+    }
+
+    private async EngineTask KeepLocks(ClusterClient cluster)
+    {
+        while (!cluster.IsClosed)
+        {
+            if (_held.Count > 0 && cluster.Shard.Now.MsSince(_lockedAt) > consumer.LockDurationMs / 3)
+            {
+                _held.ToList().ForEach(it => consumer.Acknowledge(it, AcknowledgeType.Renew));
+                consumer.CommitAsync();
+                _lockedAt = cluster.Shard.Now;
+            }
+            await cluster.Shard.Delay(LookMs);
+        }
+    }
+
     private void Decide(Offset end, AcknowledgeType type)
     {
         while (_verdicts.Count < _polled.Count && _polled[_verdicts.Count].Record.Offset < end)
@@ -85,6 +111,10 @@ internal sealed class ShareSource(
     private void PostVerdicts()
     {
         (var verdicts, _verdicts) = (_verdicts, []);
-        session.Post(_ => verdicts.ForEach(it => consumer.Acknowledge(it.Record, it.Type)));
+        session.Post(_ =>
+        {
+            _held = [];
+            verdicts.ForEach(it => consumer.Acknowledge(it.Record, it.Type));
+        });
     }
 }
