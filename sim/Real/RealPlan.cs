@@ -72,6 +72,7 @@ internal sealed class RealPlan
     private void NoteSimulatedParts(Plan whole)
     {
         var usual = new Plan { Seed = 0, DurationMs = 0, Nodes = [] };
+        Keeps(whole.Promises == PromiseScope.All, "checks for losses: the plan promises only safety");
         Keeps(whole.Security is null, "security: the processes use plaintext");
         Keeps(whole is { IsStrict: false, Knobs: null }, "isStrict and knobs: need the simulator");
         Keeps(whole.Format?.MetadataVersion is null, "format.metadataVersion: the newest is used");

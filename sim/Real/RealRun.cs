@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
@@ -18,6 +19,7 @@ internal sealed class RealRun(World world, IRealCluster cluster, Plan plan) : IP
 {
     private const long StartMaxMs = 300_000;
     private const long LeaveMaxMs = 40_000;
+    private const long OutageMinMs = 5_000;
 
     private readonly ClusterWatcher _watcher = new(world, cluster, plan);
     private Instant _deadline;    // of the current phase
@@ -32,6 +34,14 @@ internal sealed class RealRun(World world, IRealCluster cluster, Plan plan) : IP
     public long AcknowledgedCount => Expected?.AcknowledgedCount ?? 0;
 
     public string Phase { get; private set; } = "starting";
+
+    /// <summary>What the run could not check, or has tolerated.</summary>
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>Says for how long a broker or leader has been missing; null if none is.</summary>
+    public string? Outage => _watcher.SeenAt is { } at && world.Now.MsSince(at) is > OutageMinMs and var ms
+        ? $"a broker or leader has not responded for {ms / 1_000} s"
+        : null;
 
     /// <summary>The longest time that a record may wait for its acknowledgement; null for any.</summary>
     public long? PauseMaxMs { get; init; }
@@ -68,6 +78,10 @@ internal sealed class RealRun(World world, IRealCluster cluster, Plan plan) : IP
         {
             faults?.Heal();
             ReadBack(expected);
+        }
+        if (Outage is not null || (world.Violation is null && _watcher.Lagging is not null))
+        {
+            Warnings.Add(Outage ?? $"a replica of {_watcher.Lagging} is not in sync; see testbed health");
         }
         expected.IsOver = true;
         var members = plan.Clients.OfType<GroupMemberPlan>().Where(_ => faults is null).ToList();
@@ -125,16 +139,16 @@ internal sealed class RealRun(World world, IRealCluster cluster, Plan plan) : IP
         Await(() => !IsLagging, () => $"a replica of {_watcher.Lagging} did not get in sync");
         if (expected.LongestPauseMs > PauseMaxMs)
         {
-            Fail(
-                $"a record waited {expected.LongestPauseMs} ms for its result; the limit is {PauseMaxMs} ms");
+            Fail($"writes paused for {expected.LongestPauseMs} ms; the limit is {PauseMaxMs} ms");
         }
     }
 
     private void Await(Func<bool> isSo, Func<string> otherwise)
     {
-        if (!world.RunWhile(() => !isSo(), _deadline) && plan.Promises == PromiseScope.All)
+        if (!world.RunWhile(() => !isSo(), _deadline) && world.Violation is null)
         {
-            Fail($"within {plan.ConvergeMs} ms after the last fault {otherwise()}");
+            Action<string> report = plan.Promises == PromiseScope.All ? Fail : Warnings.Add;
+            report($"within {plan.ConvergeMs} ms after the last fault {otherwise()}");
         }
     }
 

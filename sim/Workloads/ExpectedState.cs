@@ -89,7 +89,7 @@ public sealed class ExpectedState
     /// <summary>Tells members to leave their groups, so that the groups can be deleted.</summary>
     internal bool IsOver { get; set; }
 
-    /// <summary>The longest time that a plain producer has waited for the result of a record.</summary>
+    /// <summary>The longest time that a partition has taken to store a plain record.</summary>
     internal long LongestPauseMs { get; set; }
 
     /// <summary>For real nodes, returns the high watermark that a partition's leader last reported.</summary>

@@ -22,6 +22,7 @@ internal sealed class ProducerProgram : IProduceListener
     private readonly Prng _random;
     private readonly Producer _producer;
     private readonly List<SentRecord> _sent = [];    // indexed by the token of OnProduced
+    private readonly Dictionary<int, Instant> _failingSince = [];    // by partition
     private readonly long _number;
     private bool _hasGivenUp;    // a send failed, so later batches may be rejected for a sequence gap
 
@@ -60,8 +61,7 @@ internal sealed class ProducerProgram : IProduceListener
     public void OnProduced(long token, in ProduceResult result)
     {
         var sent = _sent[(int)token];
-        var expected = _client.Expected;
-        expected.LongestPauseMs = long.Max(expected.LongestPauseMs, expected.Now.MsSince(sent.At));
+        MeasurePause(sent, result.IsStored);
         var offset = result.Offset == Offset.None ? (long?)null : result.Offset.Value;
         if (result.IsStored)
         {
@@ -75,6 +75,18 @@ internal sealed class ProducerProgram : IProduceListener
         else
         {
             OnFailed(sent, result);
+        }
+    }
+
+    /// <summary>A pause lasts until a record is stored, also if records time out meanwhile.</summary>
+    private void MeasurePause(SentRecord sent, bool isStored)
+    {
+        var expected = _client.Expected;
+        var since = _failingSince.Remove(sent.Partition, out var first) ? first : sent.At;
+        expected.LongestPauseMs = long.Max(expected.LongestPauseMs, expected.Now.MsSince(since));
+        if (!isStored)
+        {
+            _failingSince[sent.Partition] = since;
         }
     }
 

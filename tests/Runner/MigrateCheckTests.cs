@@ -1,5 +1,6 @@
 using System.IO;
 using System.Linq;
+using Testbed.Node.Boot;
 using Testbed.Runner.Migration;
 using Testbed.Tests.Shared;
 using Testbed.Wire.Messages;
@@ -14,7 +15,9 @@ public sealed class MigrateCheckTests
     [InlineData("num.partitions=3", "")]
     [InlineData("metric.reporters=com.example.Reporter", "")]
     [InlineData("replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector", "")]
-    [InlineData("sasl.enabled.mechanisms=PLAIN,GSSAPI", "kerberos")]
+    [InlineData("sasl.enabled.mechanisms=PLAIN,GSSAPI", "")]
+    [InlineData("listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT", "kerberos")]
+    [InlineData("node.id=7\ncontroller.quorum.voters=7@127.0.0.1:2", "setting")]
     [InlineData("remote.log.storage.system.enable=TRUE", "tiered-storage")]
     [InlineData("authorizer.class.name=com.example.Authorizer", "plugin")]
     [InlineData("group.consumer.assignors=range,com.example.Assignor", "plugin")]
@@ -56,9 +59,19 @@ public sealed class MigrateCheckTests
     private static string Blocking(TemporaryFolder folder, string setting)
     {
         var file = folder.PathOf("server.properties");
-        File.WriteAllLines(
-            file, ["node.id=1", "listeners=PLAINTEXT://127.0.0.1:1", $"log.dirs={folder.Path}", setting]);
-        return string.Join(
-            ',', NodeObstacles.Find(file).Where(static it => it.IsBlocking).Select(static it => it.Kind));
+        var owner = new MetaProperties("c", new(1), new(5, 5));
+        File.WriteAllText(folder.PathOf(MetaProperties.FileName), owner.Format());
+        File.WriteAllText(file, $"""
+            node.id=1
+            process.roles=broker,controller
+            controller.quorum.voters=1@127.0.0.1:2
+            controller.listener.names=CONTROLLER
+            listeners=PLAINTEXT://127.0.0.1:1,CONTROLLER://127.0.0.1:2
+            inter.broker.listener.name=PLAINTEXT
+            log.dirs={folder.Path}
+            {setting}
+            """);
+        var blocking = NodeObstacles.Find(file, "c").Where(static it => it.IsBlocking);
+        return string.Join(',', blocking.Select(static it => it.Kind).Distinct());
     }
 }

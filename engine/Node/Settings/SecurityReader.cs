@@ -183,7 +183,8 @@ internal sealed class SecurityReader(
             return;
         }
         var mechanism = values.Text(setting)!.ToUpperInvariant();
-        var offered = listener.IsServed ? string.Join(", ", listener.Mechanisms) : Supported;
+        var offered =
+            listener is { IsServed: true, Mechanisms: [_, ..] own } ? string.Join(", ", own) : Supported;
         if (!IsSupported(mechanism) || (listener.IsServed && !listener.Mechanisms.Contains(mechanism)))
         {
             errors.Add($"{setting}={mechanism}: nodes log in at listener {listener.Name} with this "

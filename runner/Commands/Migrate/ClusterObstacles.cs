@@ -105,10 +105,10 @@ internal sealed class ClusterObstacles(ClusterClient cluster)
         if (IsAnswered(place, told.Response?.ErrorCode ?? told.Error))
         {
             _found.AddRange(OfVersions(place, told.Response!));
-            _found.AddRange((await Describe(ConfigResourceKind.Broker, [$"{id}"]))[$"{id}"]
+            var given = (await Describe(ConfigResourceKind.Broker, [$"{id}"]))[$"{id}"]
                 .Where(static it => it is { IsDefault: false, Value: not null })
-                .Select(it => SettingObstacles.Of(place, it.Name, it.Value!))
-                .OfType<Obstacle>());
+                .ToDictionary(static it => it.Name, static it => it.Value!);
+            _found.AddRange(SettingObstacles.Find(place, given));
         }
     }
 

@@ -1,7 +1,10 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
+using System.IO;
 using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
 
 namespace Testbed.Runner.Migration;
 
@@ -26,15 +29,17 @@ internal static class MigrateCommand
         {
             files, json,
         };
+        files.Validators.Add(static result => result.Tokens.Where(static it => !File.Exists(it.Value))
+            .ToList()
+            .ForEach(it => result.AddError($"--config: there is no file '{it.Value}'.")));
         client.AddTo(check);
         check.SetAction(async (parsed, cancel) =>
         {
-            List<Obstacle> found = parsed.GetValue(files) is [_, ..] given
-                ? [.. given.SelectMany(NodeObstacles.Find)]
-                : [new("unchecked", "the nodes", "no file is checked", "Give --config on each", false)];
             await using var session = await client.Open(parsed, cancel);
-            await session.FindBrokers(cancel);
-            found.AddRange(await session.Run(static it => new ClusterObstacles(it).Find(), cancel));
+            var (found, clusterId) = await Ask(session, cancel);
+            found.AddRange(parsed.GetValue(files) is [_, ..] given
+                ? given.SelectMany(it => NodeObstacles.Find(it, clusterId))
+                : [new("unchecked", "the nodes", "no file is checked", "Give --config on each", false)]);
             found = [.. found.Distinct().OrderByDescending(static it => it.IsBlocking)];
             Action<Output, List<Obstacle>> print = parsed.GetValue(json) ? PrintJson : Print;
             print(output, found);
@@ -42,6 +47,21 @@ internal static class MigrateCommand
             return found.Exists(static it => it.IsBlocking) ? ExitCode.Failed : ExitCode.Ok;
         });
         return new Command("migrate", "Helps to replace the nodes of a running Kafka cluster.") { check };
+    }
+
+    private static async Task<(List<Obstacle> Found, string? ClusterId)> Ask(
+        ClientSession session, CancellationToken cancel)
+    {
+        try
+        {
+            await session.FindBrokers(cancel);
+            return await session.Run(
+                static async it => (await new ClusterObstacles(it).Find(), it.Metadata.ClusterId), cancel);
+        }
+        catch (CommandException error)
+        {
+            return ([new("unchecked", "the cluster", error.Message, "Repeat the check")], null);
+        }
     }
 
     private static void Print(Output output, List<Obstacle> found)

@@ -2,7 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using Testbed.Foundation;
 using Testbed.Net;
+using Testbed.Node.Boot;
 using Testbed.Node.Settings;
 using Testbed.Runner.Serving;
 
@@ -14,47 +16,63 @@ internal static class NodeObstacles
     private const int MagicPosition = 16;
     private const string Edit = "Change the setting before Testbed starts";
 
+    /// <param name="file">The node's server.properties.</param>
+    /// <param name="clusterId">The id of the running cluster; null if it has not responded.</param>
     /// <exception cref="CommandException">The file cannot be read.</exception>
-    public static List<Obstacle> Find(string file)
+    public static List<Obstacle> Find(string file, string? clusterId)
     {
-        _ = PropertiesFile.Read("--config", file);
-        if (!new StartSettings(file, [], ThisMachine.Variables).TryCollect(out var given, out var problem))
+        var raw = PropertiesFile.Read("--config", file);
+        if (!raw.Any(static it => it.Key == "process.roles"))
         {
-            return [new("setting", file, problem, Edit)];
+            const string Fix = "Give the file with which a node in KRaft mode runs";
+            return [new("setting", file, "process.roles is missing", Fix)];
         }
-        var known = given.Select(it => (it.Key, Found: SettingObstacles.Of(file, it.Key, it.Value.Trim())))
-            .Where(static it => it.Found is not null)
-            .ToList();
+        new StartSettings(file, [], ThisMachine.Variables).TryCollect(out var given, out var problem);
+        var known = SettingObstacles.Find(file, (given ?? raw).ToDictionary());
+        if (given is null)
+        {
+            return [new("setting", file, problem!, Edit), .. known];
+        }
         var reading = NodeSettingsReader.Read(given, Environment.MachineName);
         return
         [
-            .. known.Select(static it => it.Found!),
-            .. reading.Errors.Where(IsNew).Select(it => new Obstacle("setting", file, it, Edit)),
+            .. known,
+            .. reading.Errors.Where(IsNew).Select(it => it.Contains("GSSAPI", StringComparison.Ordinal)
+                ? SettingObstacles.Kerberos(file, "GSSAPI is Kafka's default mechanism")
+                : new Obstacle("setting", file, it, Edit)),
             .. reading.Warnings.Where(IsNew)
                 .Select(it => new Obstacle("setting", file, it, "Check that you do not rely on it", false)),
-            .. reading.Settings is { } settings ? OfFiles(file, settings) : [],
+            .. reading.Settings is { } settings ? OfFiles(file, settings, clusterId) : [],
         ];
 
-        bool IsNew(string text) => !known.Exists(it => text.StartsWith(it.Key, StringComparison.Ordinal));
+        bool IsNew(string text) => !known.Exists(it => text.Split('=', ' ')[0] == it.Problem.Split('=')[0]);
     }
 
-    private static IEnumerable<Obstacle> OfFiles(string file, NodeSettings settings)
+    private static IEnumerable<Obstacle> OfFiles(string file, NodeSettings settings, string? clusterId)
     {
         using var security = new SecurityProvider(static _ => { });
         if (security.Load(settings.Security) is { } error)
         {
             yield return new("setting", file, error.Message, $"{Edit}, or run this check on the node itself");
         }
-        foreach (var obstacle in settings.LogDirectories.SelectMany(OfDirectory))
+        var ofData = settings.LogDirectories.SelectMany(it => OfDirectory(it, settings.NodeId, clusterId));
+        foreach (var obstacle in ofData)
         {
             yield return obstacle;
         }
     }
 
-    private static List<Obstacle> OfDirectory(string path)
+    private static List<Obstacle> OfDirectory(string path, NodeId node, string? clusterId)
     {
         try
         {
+            var text = File.ReadAllText(Path.Join(path, MetaProperties.FileName));
+            var owner = MetaProperties.TryParse(text, out var problem);
+            if (owner is null || owner.NodeId != node || owner.ClusterId != (clusterId ?? owner.ClusterId))
+            {
+                problem = owner is null ? problem : $"is of node {owner.NodeId} in cluster {owner.ClusterId}";
+                return [new("setting", path, problem, "Check --config, node.id and --bootstrap-server")];
+            }
             return
             [
                 .. Directory.GetDirectories(path, "*-*").Where(HasOldMessages).Select(it => new Obstacle(
@@ -79,10 +97,17 @@ internal static class NodeObstacles
         var head = new byte[MagicPosition + 1];
         foreach (var segment in Directory.GetFiles(partition, "*.log").Order(StringComparer.Ordinal))
         {
-            using var file = File.OpenHandle(segment, share: FileShare.ReadWrite | FileShare.Delete);
-            if (RandomAccess.Read(file, head, 0) == head.Length && head.Any(static it => it != 0))
+            try
             {
-                return head[MagicPosition] < 2;
+                using var file = File.OpenHandle(segment, share: FileShare.ReadWrite | FileShare.Delete);
+                if (RandomAccess.Read(file, head, 0) == head.Length && head.Any(static it => it != 0))
+                {
+                    return head[MagicPosition] < 2;
+                }
+            }
+            catch (FileNotFoundException)
+            {
+                // Retention has deleted the segment.
             }
         }
         return false;

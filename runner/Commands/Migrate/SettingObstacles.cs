@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Node.Metadata;
 using Testbed.Node.Settings;
@@ -8,18 +9,38 @@ namespace Testbed.Runner.Migration;
 /// <summary>Recognizes the settings of a Kafka node that need Java code or Kerberos.</summary>
 internal static class SettingObstacles
 {
-    public static Obstacle? Of(string place, string name, string value)
+    /// <summary>The settings of SASL and of tiered storage count only where these are turned on.</summary>
+    public static List<Obstacle> Find(string place, Dictionary<string, string> given)
     {
+        var map = given.GetValueOrDefault("listener.security.protocol.map", "").Split(',');
+        var hasSasl = given.GetValueOrDefault("listeners", "").Split(',')
+            .Select(static it => it.Split(':')[0].Trim())
+            .Select(name => Array.Find(map, it => it.Split(':')[0].Trim() == name) ?? name)
+            .Any(static it => it.Contains("SASL_", StringComparison.OrdinalIgnoreCase));
+        return
+        [
+            .. given.Where(it => hasSasl || !it.Key.Contains("sasl.", StringComparison.Ordinal))
+                .Where(static it => it.Key == UnservedData.TieredBroker || it.Key.Split('.')[0] != "remote")
+                .Select(it => Of(place, it.Key, it.Value.Trim()))
+                .OfType<Obstacle>(),
+        ];
+    }
+
+    public static Obstacle Kerberos(string place, string use) => new(
+        "kerberos",
+        place,
+        $"{use}: Testbed has no Kerberos",
+        "Move clients and nodes to SCRAM, OAUTHBEARER or client certificates, and enable only these");
+
+    private static Obstacle? Of(string place, string name, string text)
+    {
+        // A JAAS entry has passwords after its class.
+        var value = name.EndsWith("sasl.jaas.config", StringComparison.Ordinal) ? text.Split()[0] : text;
         var (setting, entry) = (ListenerPrefix.Remove(name), $"{name}={value}");
-        if ((setting is "sasl.enabled.mechanisms"
-            || setting.StartsWith("sasl.mechanism.", StringComparison.Ordinal))
+        if (setting.Split('.') is ["sasl", "enabled" or "mechanism", ..]
             && value.Contains("GSSAPI", StringComparison.OrdinalIgnoreCase))
         {
-            return new(
-                "kerberos",
-                place,
-                $"{entry}: Testbed has no Kerberos",
-                "Move clients and nodes to SCRAM, OAUTHBEARER or client certificates. Then remove GSSAPI");
+            return Kerberos(place, entry);
         }
         if (name == UnservedData.TieredBroker && bool.TryParse(value, out var isOn) && isOn)
         {
@@ -45,7 +66,8 @@ internal static class SettingObstacles
     }
 
     private static bool NamesClass(string setting) => setting.Split('.')
-        is [.., "class" or "classes" or "reporters" or "assignors"] or [.., "class", "name"];
+        is [.., "class" or "classes" or "reporters" or "assignors"] or [.., "class", "name"]
+        or [.., "jaas", "config"];
 
     private static bool IsForeign(string className) =>
         className.Contains('.')

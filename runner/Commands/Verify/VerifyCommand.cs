@@ -74,6 +74,7 @@ internal sealed class VerifyCommand(VerifyFlags flags, ParseResult parsed, Verif
             if (run.Violation is null)
             {
                 Directory.Delete(Path.Join(run.Folder, "data"), recursive: true);
+                WarnOfUnused(programs, run);
             }
             printer.OnEnded(run);
         });
@@ -81,21 +82,33 @@ internal sealed class VerifyCommand(VerifyFlags flags, ParseResult parsed, Verif
 
     /// <summary>A faulty file ends the command before any run.</summary>
     private IEnumerable<(string Name, string Source, RealPlan Real)> Plans(bool hasKafka) => Files.Length > 0
-        ? Array.ConvertAll(Files, path => (
-            Path.GetFileNameWithoutExtension(path), ShellWord.Of(path),
-            new RealPlan(PlanFile.Read(path), hasKafka)))
+        ? Array.ConvertAll(Files, path =>
+            (Path.GetFileNameWithoutExtension(path), ShellWord.Of(path), Read(path, hasKafka)))
         : SeedFlag.Read(parsed, flags.Seeds).All().Select(seed => (
             $"seed-{seed}",
             $"--seed {seed}",
             new RealPlan(RealPlanDraw.Of(seed, parsed.GetValue(flags.Seconds) * 1_000, hasKafka), hasKafka)));
 
+    private static RealPlan Read(string path, bool hasKafka)
+    {
+        var real = new RealPlan(PlanFile.Read(path), hasKafka);
+        return real.Plan.Clients.Any(static it => it is ProducerPlan or TransactionalProducerPlan)
+            ? real
+            : throw new CommandException(
+                $"{path} has no producer that runs outside the simulator, so nothing could be checked.");
+    }
+
+    private static void WarnOfUnused(NodePrograms programs, VerifyRun run)
+    {
+        if (programs.IsUpgrade && run.NeverRestarted.Any())
+        {
+            run.Warnings.Add($"--restart-as was not used for node {string.Join(", ", run.NeverRestarted)}, "
+                + "which no fault has restarted; add a rolling-restart");
+        }
+    }
+
     private VerifyRun Prepare(string name, string source, RealPlan real, NodePrograms programs)
     {
-        if (!real.Plan.Clients.Any(static it => it is ProducerPlan or TransactionalProducerPlan))
-        {
-            throw new CommandException(
-                $"{source} has no producer that runs outside the simulator, so nothing could be checked.");
-        }
         if (Math.Max(programs.AtFirst.Count, programs.AfterRestart.Count) > real.Plan.Nodes.Count)
         {
             real.LeftOut.Add(
@@ -116,6 +129,9 @@ internal sealed class VerifyCommand(VerifyFlags flags, ParseResult parsed, Verif
         var target = flags.Cluster.Target(parsed);
         await using var session = new ClientSession(target);
         var guest = new GuestWorkload(session, parsed.GetRequiredValue(flags.Prefix));
+        await using var notice = stop.Register(() => printer.Tell(
+            "finishing, which can take minutes after an outage. Another Ctrl-C skips the check, and leaves "
+                + $"the topics and groups {guest.Name}-* for you to delete"));
         try
         {
             var plan = await guest.Create((parsed.GetValue(flags.Seconds) ?? VerifyFlags.SecondsMax) * 1_000);

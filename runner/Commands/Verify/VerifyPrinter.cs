@@ -48,6 +48,7 @@ internal sealed class VerifyPrinter(Output output, bool isJson)
         {
             _running.Remove(run);
             _progress.Clear();
+            run.Warnings.ForEach(it => Tell($"{run.Name}: warning: {it}"));
             (_passed, FailedCount) = run.Violation is null
                 ? (_passed + 1, FailedCount)
                 : (_passed, FailedCount + 1);
@@ -99,6 +100,7 @@ internal sealed class VerifyPrinter(Output output, bool isJson)
         json.WriteNumber("longestPauseMs", run.LongestPauseMs);
         json.WriteNumber("wallSeconds", run.Seconds);
         json.WriteStrings("leftOut", run.LeftOut);
+        json.WriteStrings("warnings", run.Warnings);
         json.WriteString("folder", run.Folder);
         if (run.Violation is { } broken)
         {

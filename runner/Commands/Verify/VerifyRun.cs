@@ -50,7 +50,14 @@ internal sealed class VerifyRun(string name, Plan plan, string folder)
     public Violation? Violation => _run?.World.Violation;
 
     public string Progress => $"{name}: {_run?.Phase ?? "starting"}, {Seconds:F0} s, {Acknowledged} records, "
-        + $"longest pause {LongestPauseMs} ms";
+        + (_run?.Outage ?? $"longest pause {LongestPauseMs} ms");
+
+    /// <summary>Valid after the run.</summary>
+    public List<string> Warnings => _run!.Warnings;
+
+    /// <summary>Valid after the run.</summary>
+    public IEnumerable<int> NeverRestarted =>
+        plan.Nodes.Select(static it => it.Id).Where(id => _run!.World.Node(new NodeId(id)).Incarnation == 1);
 
     /// <summary>Creates a folder for a run. The files of earlier runs stay.</summary>
     public static string NewFolder(string parent, string name)
@@ -107,7 +114,12 @@ internal sealed class VerifyRun(string name, Plan plan, string folder)
             new("longest pause", $"{LongestPauseMs} ms"),
             new("messages", recorder.IsFull ? $"only the first {MessagesMax}" : "all"),
         ];
-        PlanFile.WriteText(
-            Page, RunPage.Write(new ShownRun(run, summary, Repeat, Page, null), recorder.Finish()));
+        var recording = recorder.Finish();
+        if (plan.Nodes.Count == 0)    // the common start of the topics' names would fill each label
+        {
+            var labels = recording.Partitions.Select(it => it.Replace($"{name}-", ""));
+            recording = recording with { Partitions = [.. labels] };
+        }
+        PlanFile.WriteText(Page, RunPage.Write(new ShownRun(run, summary, Repeat, Page, null), recording));
     }
 }

@@ -57,7 +57,7 @@ internal sealed class GuestWorkload(ClientSession session, string prefix)
         var admin = new Admin(cluster);
         Brokers = new(cluster.Metadata.Brokers);
         var plain = await AddTopic(admin, "plain", "delete") ?? throw new CommandException(
-            $"cannot create the {LeftOut[^1]}. If ACLs allow only some names, give --prefix.");
+            $"cannot create the {LeftOut[^1]}. --prefix chooses the start of its name.");
         _clients.Add(new ProducerPlan { Id = NextId, Topic = plain, ValueBytesMax = 200, BurstRecords = 10 });
         _clients.Add(new ConsumerPlan { Id = NextId, Topic = plain, FetchWaitMs = 500 });
         if (await AddTopic(admin, "compacted", "compact") is { } keyed)

@@ -95,6 +95,9 @@ internal sealed record NodePrograms(List<NodeProgram> AtFirst, List<NodeProgram>
 {
     public bool HasKafka => AtFirst.Concat(AfterRestart).Any(static it => it.IsKafka);
 
+    public bool IsUpgrade =>
+        !AtFirst.Select(static it => it.Name).SequenceEqual(AfterRestart.Select(static it => it.Name));
+
     public NodeProgram Of(int index, bool isFirst) =>
         isFirst ? AtFirst[index % AtFirst.Count] : AfterRestart[index % AfterRestart.Count];
 }
