@@ -1,5 +1,4 @@
 using System.IO;
-using System.Text.RegularExpressions;
 using System.Threading.Tasks;
 using Testbed.Tests.Shared;
 using Xunit;
@@ -25,7 +24,7 @@ public sealed class RealProcessTests
 
         var (exitCode, output) = await program.Run("verify", "safe.json");
 
-        Assert.True(Regex.IsMatch(output, $"broken promise ({promises})"), output);
+        Assert.Matches($"broken promise ({promises})", output);
         Assert.Equal(1, exitCode);
     }
 }
