@@ -50,7 +50,11 @@ public sealed class ReplicaMoves
     /// </summary>
     public async EngineTask<ErrorCode> Request(Partition partition, LogDirectory target)
     {
-        await WaitForDecision();
+        do
+        {
+            await WaitForDecision();
+        }
+        while (_isDeciding);    // another waiting request may have gone first
         _isDeciding = true;
         var outcome = await Decide(partition, target);
         _isDeciding = false;
