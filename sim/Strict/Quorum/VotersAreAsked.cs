@@ -78,6 +78,8 @@ internal sealed class VotersAreAsked(Cluster cluster, Disturbances disturbances)
             Require(isDone, call.Node, $"{call} succeeds, but no leader {change}");
         }
         else if ((change is not null || response is DescribeQuorumResponse)
+            && !(call.Errors is [ErrorCode.NotController, ..] && call.Exchange.Policy.IsOfController
+                && call.Server.Running?.Quorum?.Leader != call.Node)
             && _changedAt.PlusMs(Disturbances.SettleMs / 3) < call.BeganAt
             && disturbances.IsQuietSince(call.BeganAt))
         {

@@ -49,6 +49,16 @@ internal sealed class ExactlyOnce(TransformerPlan plan)
                     "G10", $"group {plan.Group} has committed {count} outputs for {place}");
             }
         }
-        return null;
+        return expected.IsReal ? JudgeInputs(expected) : null;
+    }
+
+    /// <summary>With real nodes, only the final read shows that an input was never committed.</summary>
+    private BrokenPromise? JudgeInputs(ExpectedState expected)
+    {
+        var committed = expected.Topic(plan.Topic).ReadBack.Select(static one => one.Identity).ToHashSet();
+        return _transformed.FindAll(one => !committed.Contains(one.Input)) is [var first, ..]
+            ? new BrokenPromise(
+                "aborted-read", $"group {plan.Group} has read {first.Input}, which {plan.Topic} now lacks")
+            : null;
     }
 }
