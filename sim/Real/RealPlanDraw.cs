@@ -37,8 +37,8 @@ internal static class RealPlanDraw
         };
         plan = plan with { Clients = ClientDraw.Clients(seed, plan.Topics, plan.Nodes) };
         plan = random.Chance(1, 2) ? TransactionDraw.AddTo(plan, Replicas) : plan;
-        var faults = FaultSchedule.Draw(plan).Concat(TransactionFaults.Draw(plan))
-            .Concat(Outages(plan, random))
+        plan = plan with { Faults = [.. FaultSchedule.Draw(plan), .. TransactionFaults.Draw(plan)] };
+        var faults = plan.Faults.Concat(Outages(plan, random))
             .OrderBy(static it => it.AtMs)
             .Select((it, i) => it with { Id = i + 1, AtMs = it.AtMs * stretch });
         plan = plan with
@@ -71,7 +71,8 @@ internal static class RealPlanDraw
             _ => new NetworkPartition([node, plan.Clients[0].Id], forMs),
         };
         yield return outage with { AtMs = random.Below(plan.DurationMs / 2) };
-        if (plan.Nodes.Count == PlainBroker)
+        // A broker that dies together with the controller may count as a second replica that lost records.
+        if (plan.Nodes.Count == PlainBroker && !plan.Faults.OfType<ClusterRestart>().Any())
         {
             yield return new WipedDisk(PlainBroker, "data", 500) { AtMs = random.Below(plan.DurationMs) };
         }
