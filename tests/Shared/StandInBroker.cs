@@ -72,7 +72,7 @@ internal sealed class StandInBroker(IShard shard, IEnumerable<NetworkAddress> co
         {
             var asked = _active;
             var outcome = await _controllers[asked].Send<T>(request, new RequestOptions(30_000));
-            if (outcome.TryResponse(out var response))
+            if (outcome.TryResponse(out var response) && !IsOfInactive(response))
             {
                 return response;
             }
@@ -98,4 +98,9 @@ internal sealed class StandInBroker(IShard shard, IEnumerable<NetworkAddress> co
     public void OnClosed(CloseReason reason)
     {
     }
+
+    private static bool IsOfInactive(IResponse response) =>
+        response is BrokerRegistrationResponse { ErrorCode: ErrorCode.NotController }
+            or BrokerHeartbeatResponse { ErrorCode: ErrorCode.NotController }
+            or CreateTopicsResponse { Topics: [{ ErrorCode: ErrorCode.NotController }, ..] };
 }
