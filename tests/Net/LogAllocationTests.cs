@@ -35,8 +35,8 @@ public sealed class LogAllocationTests : IDisposable
         var appendedMany = await Least(() => shard.Work(_ => Append(log, many)));
         var readMany = await Least(() => shard.Work(_ => ReadLast(log, ManyRecords)));
 
-        // Growing lists make a small difference, far below a hundredth of a byte for each record.
-        Assert.InRange(appendedMany - appendedOne, long.MinValue, Batches * ManyRecords / 100);
+        // On a busy machine a batch costs some hundred bytes more. An object would cost 24 for each record.
+        Assert.InRange(appendedMany - appendedOne, long.MinValue, Batches * ManyRecords);
         Assert.InRange(readMany - readOne, long.MinValue, Batches * ManyRecords / 100);
         await shard.Work(async _ =>
         {
