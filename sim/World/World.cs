@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
+using Testbed.Node.Quorum;
 using Testbed.Sim.Oracles;
 
 namespace Testbed.Sim;
@@ -272,6 +273,11 @@ public sealed class World
             {
                 next.Work.Run(next.Token);
             }
+        }
+        catch (InvariantException error) when (Damage.IsAny && error.Message == Follower.LeaderLostRecords)
+        {
+            // Damaged voters can lose committed metadata. A node that notices it must stop.
+            Crash(next.Shard!.Id.Node, CrashKind.Process);
         }
         catch (Exception error)
         {

@@ -81,14 +81,17 @@ internal sealed class ShareStateLog(OracleSet oracles, ICollection<ShareBroker> 
         new(ShareCoordinator.Topic, CoordinatorTopic.PartitionOf($"{key}", PartitionCount));
 
     /// <summary>
-    /// Computes the state that a new coordinator must have. Fails if it is already deposed.
+    /// Computes the state that a new coordinator must have. Fails if it is already deposed, or if the files
+    /// may still lack what it decided in its previous leader epoch.
     /// </summary>
     private bool TryReplay(ShareBroker broker, ShareKey key, out StoredShare? state)
     {
         CatchUp();
         state = Of(key).Latest;
         if (broker.FilesOf(PartitionOf(key)) is not { } files
-            || files.Partition.Epoch < _committed.GetValueOrDefault(PartitionOf(key)).Epoch)
+            || files.Partition.Epoch < _committed.GetValueOrDefault(PartitionOf(key)).Epoch
+            || (files.Log.WrittenEnd < files.Log.EndOffset
+                && _live.ContainsKey((broker, new LeaderEpoch(files.Partition.Epoch.Value - 1), key))))
         {
             return false;
         }

@@ -60,10 +60,9 @@ internal static class ErrorCauses
         ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch or ErrorCode.UnknownLeaderEpoch
             or ErrorCode.LeaderNotAvailable or ErrorCode.ReplicaNotAvailable or ErrorCode.OffsetNotAvailable
             or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.NotCoordinator
-            or ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress
-            or ErrorCode.TransactionCoordinatorFenced => Unrest,
-        ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend or ErrorCode.RequestTimedOut =>
-            Unrest | ErrorCause.SlowLogs,
+            or ErrorCode.CoordinatorNotAvailable or ErrorCode.TransactionCoordinatorFenced => Unrest,
+        ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend or ErrorCode.RequestTimedOut
+            or ErrorCode.CoordinatorLoadInProgress => Unrest | ErrorCause.SlowLogs,
         ErrorCode.InvalidReplicationFactor => ErrorCause.Fault,
         ErrorCode.KafkaStorageError or ErrorCode.CorruptMessage => ErrorCause.DiskFault,
         ErrorCode.OffsetOutOfRange => ErrorCause.Deletion | Unrest,

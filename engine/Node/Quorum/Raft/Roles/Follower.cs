@@ -10,6 +10,9 @@ namespace Testbed.Node.Quorum;
 /// </summary>
 internal sealed class Follower(Replica replica, Roles roles) : Role
 {
+    public const string LeaderLostRecords =
+        "the leader of the quorum lacks committed metadata that this node has; check the disks of the voters";
+
     private Instant _leaderLostAt = replica.After(replica.Timeouts.FetchMs, replica.Timeouts.FetchMs / 4);
     private QuorumCall? _inFlight;             // the request in flight, if any
     private Instant _askAt = replica.Now;      // next send; also the in-flight request's timeout
@@ -173,7 +176,10 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
     private void Truncate(EpochStart leaderEnd)
     {
         var end = replica.Log.Epochs.TruncationPoint(leaderEnd, replica.HighWatermark, replica.Log.End);
-        Invariant.Assert(end >= replica.HighWatermark);
+        if (end < replica.HighWatermark)
+        {
+            throw new InvariantException(LeaderLostRecords);
+        }
         replica.Truncate(end);
     }
 }
