@@ -35,7 +35,7 @@ internal sealed class RealRun(World world, IRealCluster cluster, Plan plan) : IP
 
     public string Phase { get; private set; } = "starting";
 
-    /// <summary>What the run could not check, or has tolerated.</summary>
+    /// <summary>The checks that the run skipped, and the problems that it tolerated.</summary>
     public List<string> Warnings { get; } = [];
 
     /// <summary>Says for how long a broker or leader has been missing; null if none is.</summary>

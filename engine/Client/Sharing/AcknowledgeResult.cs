@@ -23,7 +23,7 @@ public sealed record AcknowledgeResult(
 /// <summary>Consecutive offsets with the same acknowledgement. Both ends are inclusive.</summary>
 public readonly record struct AcknowledgedSpan(Offset First, Offset Last, AcknowledgeType Type);
 
-/// <summary>What a member of a share group says about a record. The numbers are Kafka's.</summary>
+/// <summary>A share group member acknowledges a record with one of these. The numbers are Kafka's.</summary>
 public enum AcknowledgeType
 {
     /// <summary>The offset has no record. Only the consumer itself sends this.</summary>

@@ -44,7 +44,7 @@ internal sealed class ConsumerLoad(Output output)
     /// <summary>True to print the number of records of each consumer too.</summary>
     public bool ShowsConsumers { get; set; }
 
-    /// <summary>What the user can do if no record arrives.</summary>
+    /// <summary>The advice for the user if no record arrives.</summary>
     public string Advice { get; init; } = "Lower --num-records, or raise --timeout";
 
     public void AddTo(Command command) =>

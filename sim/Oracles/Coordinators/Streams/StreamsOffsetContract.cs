@@ -8,7 +8,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>What a streams group does with requests for its offsets, and when these expire.</summary>
+/// <summary>The rules for the offset requests of a streams group, and for offset expiry.</summary>
 internal sealed class StreamsOffsetContract(StreamsContract group, CoordinatorTerm term)
 {
     private const short FirstVersionWithEpochs = 9;

@@ -10,7 +10,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>What the current topics and settings mean for a streams group with a sample topology.</summary>
+/// <summary>The current topics and settings, as a streams group with a sample topology sees them.</summary>
 internal sealed class StreamsWorld
 {
     private readonly CoordinatorTerm _term;
