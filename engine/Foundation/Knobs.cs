@@ -108,6 +108,11 @@ internal sealed class Knobs(IKnobChoice choice)
     /// <summary>A full cache may evict a fetch session that has been idle this long.</summary>
     public int IdleSessionMs { get; } = choice.Of(120_000, 600, 2_000);
 
+    /// <summary>
+    /// A fetch with at most this many partitions visits them all. A larger one visits only the changed ones.
+    /// </summary>
+    public int SmallFetchPartitions { get; } = choice.Of(16, 0, 1);
+
     // The quorum, the controller and replication
 
     /// <summary>

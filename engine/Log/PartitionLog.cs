@@ -35,7 +35,7 @@ public sealed class PartitionLog
         RecoveryPoint = state.RecoveryPoint;
         OfflineReason = state.OfflineReason;
         _flushTimer = new FlushTimer(shard, SyncWritten);
-        _loader = new SegmentLoader(shard, store);
+        _loader = new SegmentLoader(shard, store, this);
         _epochFile = new EpochFile(store, Epochs, state.SavedEpochs);
         _writer = new LogWriter(shard, this, store, _epochFile);
         _reader = new LogReader(shard, store, _loader, Epochs);
@@ -228,6 +228,7 @@ public sealed class PartitionLog
         }
         StartOffset = start;
         Epochs.TruncateFromStart(start);
+        _listener?.OnStartMoved();
         _shard.Trace.EmitIfListening(new LogStartMoved(Partition, start));
     }
 
@@ -378,6 +379,11 @@ public interface ILogListener
 
     /// <summary>Called when the log goes offline. It stays offline until the node restarts.</summary>
     void OnOffline(PartitionLog log);
+
+    /// <summary>Called after the log start offset has advanced.</summary>
+    internal void OnStartMoved()
+    {
+    }
 }
 
 /// <summary>The offsets [BaseOffset, EndOffset) of an appended batch.</summary>

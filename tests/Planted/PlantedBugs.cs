@@ -222,9 +222,9 @@ internal static class PlantedBugs
         // A fetch session removes a different partition from the one that the client asked it to forget.
         new("session-loses-partition", ["V2"], [
             new(
-                "engine/Node/Requests/Fetching/FetchSessions.cs",
-                "node.Value.IsForgotten = true;\n                _order.Remove(node);",
-                "node.Value.IsForgotten = true;\n                _order.RemoveFirst();"),
+                "engine/Node/Requests/Fetching/FetchSession.cs",
+                "node.Value.IsForgotten = true;\n            _order.Remove(node);",
+                "node.Value.IsForgotten = true;\n            _order.RemoveFirst();"),
         ]),
 
         // The broker serves requests that have the wrong leader epoch (KAFKA-7395).

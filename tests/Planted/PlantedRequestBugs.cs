@@ -12,6 +12,10 @@ internal static class PlantedRequestBugs
         new("forgotten-partition-fetched", ["raw-response"], [
             new(Sessions, "session.Forget(new FetchKey(topic.Topic, topic.TopicId, partition));", ""),
         ]),
+        new("commit-rouses-no-consumer", ["E3"], [
+            new("engine/Node/Replication/PartitionWaits.cs",
+                "partition.Resting.Rouse();\n        var acknowledged", "var acknowledged"),
+        ]) { Replicas = 3 },
         new("lookup-skips-equal-timestamp", ["raw-log"], [
             new("engine/Node/Requests/Reading/ListOffsetsHandler.cs",
                 "FindByTimestamp(part.Timestamp,", "FindByTimestamp(part.Timestamp + 1,"),

@@ -17,11 +17,16 @@ public sealed class ClientFetchSession
     private Dictionary<TopicPartition, PartitionFetchSpec> _cached = [];
     private IReadOnlyList<PartitionFetchSpec> _inOrder = [];    // the same entries, in request order
     private Dictionary<TopicPartition, PartitionFetchSpec> _spare = [];    // the next value of _cached
+    private readonly SortedSet<TopicPartition> _added = [];    // by Change, since the last Fill
+    private bool _isChanged;    // Change has outdated _inOrder
     private int _id;
     private int _epoch = NewEpoch;
 
     /// <summary>True if the broker omits unchanged partitions from its response.</summary>
     public bool IsIncremental => _epoch != NewEpoch;
+
+    /// <summary>The number of partitions in the session.</summary>
+    internal int Count => _cached.Count;
 
     /// <summary>
     /// Fills the request so that the session covers exactly these partitions. Passing the same list instance
@@ -29,13 +34,12 @@ public sealed class ClientFetchSession
     /// </summary>
     public void Fill(FetchRequest request, IReadOnlyList<PartitionFetchSpec> fetches)
     {
-        var isSame = ReferenceEquals(fetches, _inOrder) || fetches.SequenceEqual(_inOrder);
+        var isSame = !_isChanged && (ReferenceEquals(fetches, _inOrder) || fetches.SequenceEqual(_inOrder));
         if (!isSame && HasRecreatedTopic(fetches))
         {
             Restart();
         }
-        request.SessionId = _id;
-        request.SessionEpoch = _epoch;
+        Continue(request);
         if (isSame)
         {
             _inOrder = fetches;
@@ -51,15 +55,39 @@ public sealed class ClientFetchSession
                 Name(request, fetch);
             }
         }
-        foreach (var last in _inOrder)
+        foreach (var id in _inOrder.Select(static it => it.Id).Concat(_added))
         {
-            if (!cached.ContainsKey(last.Id))
+            if (!cached.ContainsKey(id))
             {
-                Forget(request, last);
+                Change(request, id, fetch: null);
             }
         }
         (_cached, _spare) = (cached, _cached);
-        _inOrder = fetches;
+        (_inOrder, _isChanged) = (fetches, false);
+        _added.Clear();
+    }
+
+    /// <summary>Makes the request the next one of the session, with the same partitions.</summary>
+    internal void Continue(FetchRequest request) => (request.SessionId, request.SessionEpoch) = (_id, _epoch);
+
+    /// <summary>Adds or updates one partition after <see cref="Continue"/>. Null removes it.</summary>
+    internal void Change(FetchRequest request, TopicPartition id, PartitionFetchSpec? fetch)
+    {
+        _isChanged = true;
+        var isKnown = _cached.TryGetValue(id, out var last);
+        if (fetch is { } next && next != last)
+        {
+            _cached[id] = next;
+            Name(request, next);
+            if (!isKnown)
+            {
+                _added.Add(id);
+            }
+        }
+        else if (fetch is null && _cached.Remove(id))
+        {
+            Forget(request, last);
+        }
     }
 
     /// <summary>Advances or resets the session. Pass null if the last request got no response.</summary>
@@ -110,7 +138,7 @@ public sealed class ClientFetchSession
     private static void Name(FetchRequest request, in PartitionFetchSpec fetch)
     {
         var name = fetch.Id.Topic;
-        var topic = request.Topics.Find(other => other.Topic == name);
+        var topic = request.Topics.FindLast(other => other.Topic == name);
         if (topic is null)
         {
             topic = new FetchRequestTopic { Topic = name, TopicId = fetch.TopicId };

@@ -7,7 +7,7 @@ namespace Testbed.Log;
 /// Opens segment files and loads their indexes on demand. Rebuilds missing or invalid indexes from the
 /// segment.
 /// </summary>
-internal sealed class SegmentLoader(IShard shard, LogStore store)
+internal sealed class SegmentLoader(IShard shard, LogStore store, PartitionLog log)
 {
     private readonly SegmentFiles _files = new(store);
 
@@ -100,9 +100,29 @@ internal sealed class SegmentLoader(IShard shard, LogStore store)
 
     private IndexRebuild NewRebuild() => new(shard, store, store.Settings.IndexIntervalBytes);
 
+    /// <summary>Does not wait for a taken lock, because its holder may be waiting for this segment.</summary>
     private async EngineTask SaveIfEnded(Segment segment, IoStatus status)
     {
-        if (status == IoStatus.Ok && !segment.IsRetired && segment != store.Active)
+        if (status != IoStatus.Ok)
+        {
+            return;
+        }
+        if (log.SegmentLock.IsTaken)
+        {
+            _ = Save(segment);
+        }
+        else
+        {
+            await Save(segment);
+        }
+    }
+
+    /// <summary>Holds the segment lock, so that no file of a deleted or replaced segment appears.</summary>
+    private async EngineTask Save(Segment segment)
+    {
+        var pin = new SegmentPin(store.Cache, segment);
+        await log.SegmentLock.Take();
+        if (log.IsUsable && !segment.IsRetired && segment != store.Active)
         {
             // Errors are ignored, because indexes can be rebuilt and the next log write detects a bad disk.
             // Sync so that a power failure cannot leave a partial index that looks complete. LogWriter saves
@@ -110,6 +130,8 @@ internal sealed class SegmentLoader(IShard shard, LogStore store)
             await _files.Save(segment, isSynced: true);
             await store.Disk.SyncDirectory(store.Directory);
         }
+        log.SegmentLock.End();
+        pin.Release();
     }
 
     private async EngineTask<IoStatus> Open(Segment segment)

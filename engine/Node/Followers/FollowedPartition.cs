@@ -34,6 +34,9 @@ internal sealed class FollowedPartition(
     /// </summary>
     public bool WasRequested { get; private set; }
 
+    /// <summary>True if the <see cref="FollowerFetchList"/> will visit the partition.</summary>
+    public bool IsDue { get; set; }
+
     /// <summary>When the partition last got records outside a fetch session.</summary>
     public Instant ServedAt { get; set; }
 

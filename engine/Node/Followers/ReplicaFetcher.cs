@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
@@ -14,7 +13,6 @@ namespace Testbed.Node.Followers;
 internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
 {
     private const short FirstVersionWithTopicIds = 13;
-    private const long RetryMs = 10;
 
     private readonly SortedDictionary<(Uuid Topic, int Index), FollowedPartition> _partitions = [];
     private readonly ClientFetchSession _session = new();
@@ -24,14 +22,9 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     private readonly int _waitMs = int.Max(0, node.Settings.Values.Get(Setting.Replica.FetchWaitMaxMs));
     private readonly int _bytesMin = node.Settings.Values.Get(Setting.Replica.FetchMinBytes);
     private readonly int _bytesMax = node.Settings.Values.Get(Setting.Replica.FetchResponseMaxBytes);
-    private readonly int _partitionBytesMax = node.Settings.Values.Get(Setting.Replica.FetchMaxBytes);
     private readonly long _timeoutMs = node.Settings.Values.Period(Setting.Replica.SocketTimeoutMs);
     private BrokerConnection _connection = Connect(node, leader);
-    private List<PartitionFetchSpec>? _specs;    // the partitions to fetch; null forces a rebuild
-    private Instant _specsBuiltAt;
-    private bool _isPartial;    // the list omits partitions that must be fetched soon
     private bool _isWaiting;    // a fetch is in flight and may wait for replica.fetch.wait.max.ms
-    private bool _lacksSession;    // the leader has created no fetch session
     private bool _isRunning;
     private bool _isClosed;
 
@@ -41,6 +34,8 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
 
     public bool HasEnded => _isClosed && !_isRunning;
 
+    private FollowerFetchList Next => field ??= new(node, _partitions.Values, _session);
+
     public void Put(Partition partition, LeaderEpoch epoch)
     {
         var key = (partition.TopicId, partition.Name.Partition);
@@ -49,7 +44,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
             return;
         }
         _partitions[key] = new FollowedPartition(node, partition, epoch, NewPause(node));
-        _specs = null;
+        Next.VisitAll();
         Interrupt();
         _wakeups.WakeAll();
         if (!_isRunning)
@@ -63,7 +58,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     {
         if (_partitions.Remove((partition.TopicId, partition.Name.Partition)))
         {
-            _specs = null;
+            Next.VisitAll();
         }
     }
 
@@ -89,7 +84,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     /// Creates a backoff that starts short, because a new leader may not know of its election yet.
     /// </summary>
     private static DoublingPause NewPause(NodeContext node) =>
-        new(RetryMs, node.Settings.Values.Period(Setting.Replica.FetchBackoffMs));
+        new(FollowerFetchList.RetryMs, node.Settings.Values.Period(Setting.Replica.FetchBackoffMs));
 
     private static BrokerConnection Connect(NodeContext node, NetworkAddress leader) =>
         new(node.Shard, leader, node.ToBrokers("replica"));
@@ -118,7 +113,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
             }
             else
             {
-                await _wakeups.Wait(RetryAt(_pause.NextMs()));
+                await _wakeups.Wait(Next.RetryAt(_pause.NextMs()));
             }
         }
         _isRunning = false;
@@ -126,44 +121,11 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     }
 
     /// <summary>
-    /// Returns the current time plus <paramref name="otherwiseMs"/>, or the end of a partition's backoff if
-    /// that is earlier.
-    /// </summary>
-    private Instant RetryAt(long otherwiseMs)
-    {
-        var retryAt = node.Shard.Now.PlusMs(otherwiseMs);
-        foreach (var part in _partitions.Values)
-        {
-            if (part.IsFollowed && part.RetryAt > node.Shard.Now)
-            {
-                retryAt = Instant.Min(retryAt, part.RetryAt);
-            }
-        }
-        return retryAt;
-    }
-
-    /// <summary>
     /// Sends one fetch and applies the response. Returns false if the caller should back off.
     /// </summary>
     private async EngineTask<bool> FetchOnce()
     {
-        if (_specs is null || _isPartial
-            || node.Shard.Now.MsSince(_specsBuiltAt) >= node.Shard.Knobs.FollowerListMaxAgeMs)
-        {
-            await FinishPendingWrites();
-            _specs = BuildSpecs(_partitionBytesMax);
-            _specsBuiltAt = node.Shard.Now;
-        }
-        if (_specs is not [_, ..] specs)
-        {
-            _specs = null;
-            return false;
-        }
-        var waitMs = _waitMs;
-        if (_isPartial)
-        {
-            waitMs = (int)RetryAt(waitMs).MsSince(node.Shard.Now);
-        }
+        await Next.FinishPendingWrites();
         var request = new FetchRequest
         {
             ReplicaState = new FetchRequestReplicaState
@@ -171,11 +133,15 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
                 ReplicaId = node.Settings.NodeId.Value,
                 ReplicaEpoch = node.Image.Broker(node.Settings.NodeId)?.Epoch ?? -1,
             },
-            MaxWaitMs = waitMs,
             MinBytes = _bytesMin,
             MaxBytes = _bytesMax,
         };
-        _session.Fill(request, specs);
+        if (!Next.TryFill(request))
+        {
+            return false;
+        }
+        var waitMs = Next.IsPartial ? (int)Next.RetryAt(_waitMs).MsSince(node.Shard.Now) : _waitMs;
+        request.MaxWaitMs = waitMs;
         var terms =
             new RequestOptions(waitMs + _timeoutMs, FirstVersionWithTopicIds) { BorrowsBuffer = true };
         _isWaiting = true;
@@ -186,7 +152,6 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         if (response is null || response.ErrorCode != ErrorCode.None)
         {
             outcome.Buffer?.Release();
-            _specs = null;
             return isInterrupted
                 || (response is not null && ClientFetchSession.IsSessionError(response.ErrorCode));
         }
@@ -195,62 +160,9 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         return true;
     }
 
-    /// <summary>
-    /// Waits for pending writes, such as those of records from the previous leader. A fetch tells the leader
-    /// that all records below its offset are written.
-    /// </summary>
-    private async EngineTask FinishPendingWrites()
-    {
-        var unwritten = new List<FollowedPartition>();
-        foreach (var part in _partitions.Values)
-        {
-            if (!part.IsWritten)
-            {
-                unwritten.Add(part);
-            }
-        }
-        foreach (var part in unwritten)
-        {
-            _ = await part.Partition.Log.Finish();
-        }
-    }
-
-    private List<PartitionFetchSpec> BuildSpecs(int bytesMax)
-    {
-        var specs = new List<PartitionFetchSpec>(_partitions.Count);
-        _isPartial = false;
-
-        // A session rotates its partitions. Without one, the first partitions could fill every response.
-        IEnumerable<FollowedPartition> parts = _partitions.Values;
-        foreach (var part in _lacksSession ? parts.OrderBy(static it => it.ServedAt) : parts)
-        {
-            if (part.IsThrottled && node.FollowerThrottle.IsExceeded)
-            {
-                _isPartial = true;
-            }
-            else if (part.IsCurrent && part.IsWritten && part.RetryAt <= node.Shard.Now)
-            {
-                specs.Add(part.ToFetchSpec(bytesMax));
-            }
-            else if (part.IsFollowed)
-            {
-                _isPartial = true;
-                if (!part.IsCurrent)
-                {
-                    part.DelayFetch(RetryMs);
-                }
-            }
-        }
-        return specs;
-    }
-
     private async EngineTask Take(FetchResponse response, Lease buffer)
     {
-        if (response.Responses.Count > 0)
-        {
-            _specs = null;
-        }
-        _lacksSession = response.SessionId == 0;
+        Next.LacksSession = response.SessionId == 0;
         var isAllTaken = true;
         foreach (var topic in response.Responses)
         {
@@ -260,12 +172,13 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
                 {
                     continue;
                 }
+                Next.Visit(part);
                 if (part is not { WasRequested: true, IsCurrent: true })
                 {
                     isAllTaken = false;
                     continue;
                 }
-                if (_lacksSession && result.Records.SizeBytes > 0)
+                if (Next.LacksSession && result.Records.SizeBytes > 0)
                 {
                     part.ServedAt = node.Shard.Now;
                 }

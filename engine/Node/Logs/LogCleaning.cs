@@ -38,6 +38,7 @@ internal sealed class LogCleaning(NodeContext node)
             var outcome = await log.Compaction.Run(
                 range, SettingsOf(log), partition.AdvanceCompactedByAll(), node.Shard.WallMs);
             _running = null;
+            partition.Resting.Rouse();    // followers must learn how far all replicas have compacted
             if (outcome.Status is CleanStatus.Damaged or CleanStatus.Uncleanable)
             {
                 _uncleanable.Add(partition);

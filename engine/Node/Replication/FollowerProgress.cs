@@ -55,6 +55,12 @@ public sealed class FollowerProgress(int broker)
         (_askedAt, _leaderEnd) = (now, leaderEnd);
     }
 
+    internal bool HasReported(long brokerEpoch, Offset from, Offset logStart) =>
+        (BrokerEpoch, End, LogStart) == (brokerEpoch, from, logStart);
+
+    /// <summary>Records the fetches that skipped the partition, because the follower had all of it.</summary>
+    internal void OnIdleUntil(Instant lastFetch) => CaughtUpAt = _askedAt = Instant.Max(_askedAt, lastFetch);
+
     /// <summary>
     /// Forgets when the follower was caught up, because it is outside the ISR or has restarted. Its earlier
     /// progress must not make the high watermark wait for it.

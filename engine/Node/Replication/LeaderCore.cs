@@ -213,7 +213,7 @@ public sealed class LeaderCore
     private bool IsMember(int broker) =>
         Assignment.Isr.Contains(broker) || (Proposed?.Contains(broker) ?? false);
 
-    private FollowerProgress? Find(int broker)
+    internal FollowerProgress? Find(int broker)
     {
         foreach (var follower in _followers)
         {

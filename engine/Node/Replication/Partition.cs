@@ -55,6 +55,8 @@ public sealed class Partition : ILogListener
     /// <summary>The requests that wait for this partition.</summary>
     public PartitionWaits Waits { get; }
 
+    internal RestingReaders Resting { get; } = new();
+
     /// <summary>The latest leader epoch that this node knows, whether as leader or as follower.</summary>
     public LeaderEpoch Epoch { get; private set; } = LeaderEpoch.None;
 
@@ -108,6 +110,7 @@ public sealed class Partition : ILogListener
     /// </summary>
     public void Lead(Assignment assignment)
     {
+        Resting.Rouse();
         if (IsLocked && !IsLeader)
         {
             _next = assignment;
@@ -134,6 +137,7 @@ public sealed class Partition : ILogListener
         {
             return;
         }
+        Resting.Rouse();
         Epoch = epoch;
         _self.Shard.Trace.EmitIfListening(new FollowingBegan(Name, TopicId, Epoch));
         if (Leading is { } leading)
@@ -158,6 +162,10 @@ public sealed class Partition : ILogListener
     {
         if (Leading is { } leading)
         {
+            if (leading.Find(broker)?.HasReported(brokerEpoch, from, logStart) == false)
+            {
+                Resting.Rouse();
+            }
             if (leading.OnFetched(broker, brokerEpoch, from, logStart, _self.Now))
             {
                 _self.Shard.Trace.EmitForAppend(new FollowerFetched(Name, Epoch, new NodeId(broker), from));
@@ -184,7 +192,14 @@ public sealed class Partition : ILogListener
     }
 
     /// <summary>Records that a follower has compacted its log below <paramref name="end"/>.</summary>
-    public void OnCompacted(int broker, Offset end) => Leading?.OnCompacted(broker, end);
+    public void OnCompacted(int broker, Offset end)
+    {
+        if (Leading?.Find(broker) is { } follower && follower.CompactedEnd != end)
+        {
+            Resting.Rouse();
+            Leading.OnCompacted(broker, end);
+        }
+    }
 
     /// <summary>
     /// Updates and returns the offset below which every replica has compacted its log. Only tombstones and
@@ -232,6 +247,7 @@ public sealed class Partition : ILogListener
     /// </summary>
     public void OnTruncating(Offset to)
     {
+        Resting.Rouse();
         _highWatermark = Offset.Min(_highWatermark, to);
         _compactedByAll = Offset.Min(_compactedByAll, to);
         if (!LacksRecords)
@@ -245,6 +261,7 @@ public sealed class Partition : ILogListener
     /// </summary>
     public void Unlock()
     {
+        Resting.Rouse();
         IsLocked = false;
         _highWatermark = HighWatermark;
         KeepEnd();
@@ -290,6 +307,8 @@ public sealed class Partition : ILogListener
             Commit();
         }
     }
+
+    void ILogListener.OnStartMoved() => Resting.Rouse();
 
     public void OnOffline(PartitionLog log)
     {

@@ -45,6 +45,7 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
     /// </summary>
     public async EngineTask<Offset?> ForDeletion(Offset start, Instant deadline)
     {
+        partition.Resting.Rouse();
         Wake(_followers);    // followers learn the new log start offset immediately
         while (partition.Leading?.LowWatermark(partition.Log.StartOffset) is { } lowWatermark)
         {
@@ -74,6 +75,7 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
 
     internal void OnWritten(Offset end, long addedBytes)
     {
+        partition.Resting.Rouse();
         _written.Reach(end);
         _uncommittedBytes += addedBytes;
         Tell(_followers, addedBytes);
@@ -85,6 +87,7 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
     /// </summary>
     internal Offset OnCommitted(Offset highWatermark, bool isAll)
     {
+        partition.Resting.Rouse();
         var acknowledged = _committed.Reach(highWatermark);
         var addedBytes = _uncommittedBytes;    // an upper bound, so a fetch may wake early but never late
         _uncommittedBytes = isAll ? 0 : _uncommittedBytes;
@@ -97,6 +100,7 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
     /// <summary>Fails all waiting appends and wakes all other waiters.</summary>
     internal void Fail(ErrorCode error)
     {
+        partition.Resting.Rouse();
         _written.Fail(error);
         _committed.Fail(error);
         _deletions.WakeAll();

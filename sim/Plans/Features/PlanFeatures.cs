@@ -8,6 +8,7 @@ internal static class PlanFeatures
 {
     public const string Damage = "damage";
     public const string Shards = "shards";
+    public const string SpoiledSegments = "spoiled-segments";
     public const int ShardsMax = 4;
 
     public static ImmutableArray<PlanFeature> All { get; } =
@@ -58,7 +59,11 @@ internal static class PlanFeatures
         new("connection-limits", OneIn: 16, SettingsDraw.LimitConnections),
         new("high-offsets", OneIn: 4, HighOffsets.AddTo),
         new("knobs", OneIn: 2, PlanKnobs.AddTo),
-        new("spoiled-segments", OneIn: 2, SpoiledFilesDraw.AddDamage),
+        new("resting-partitions", OneIn: 2, PlanKnobs.LetPartitionsRest)
+        {
+            Marks = [new("follower-roused", 500), new("consumer-roused", 500)],
+        },
+        new(SpoiledSegments, OneIn: 2, SpoiledFilesDraw.AddDamage),
         new(SpoiledFiles.Named, OneIn: 5, SpoiledFilesDraw.AddTo)
         {
             Marks = [new("snapshot-refused", 1_000)],

@@ -32,6 +32,10 @@ internal static class PlanKnobs
     public static Plan Turn(Plan plan, string property, Prng random) =>
         With(plan, NameOf(property), Declared(plan)[NameOf(property)].Range.Draw(random));
 
+    /// <summary>Lets idle partitions rest in all fetch sessions, as they do in large ones.</summary>
+    public static Plan LetPartitionsRest(Plan plan, Prng random) =>
+        Turn(plan, nameof(Knobs.SmallFetchPartitions), random);
+
     public static IEnumerable<string> Problems(Plan plan)
     {
         if (plan.Knobs is null)

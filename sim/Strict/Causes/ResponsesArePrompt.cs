@@ -40,7 +40,15 @@ internal sealed class ResponsesArePrompt(Cluster cluster, Disturbances disturban
     private void LookAtFetch(ServedCall call, FetchRequest fetch)
     {
         var isOfQuorum = call.Exchange.Policy.IsOfController;
-        var parts = (call.Exchange.Waiter as FetchHandler.FetchRun)?.WaitingParts;
+        var waiting = (call.Exchange.Waiter as FetchHandler.FetchRun)?.Waiting;
+        foreach (var entry in waiting?.Resting ?? [])
+        {
+            if (IsOutdated(call, entry.RestingPart!))
+            {
+                Fail(call, $"skips {entry.RestingPart!.Partition!.Name}, although it has changed");
+            }
+        }
+        var parts = waiting?.Parts;
         if (!disturbances.IsTimely || (isOfQuorum ? !disturbances.IsQuietSince(call.BeganAt) : parts is null))
         {
             return;
@@ -48,12 +56,25 @@ internal sealed class ResponsesArePrompt(Cluster cluster, Disturbances disturban
         var hasNews = parts?.Exists(part => HasNews(call, fetch, part)) ?? HasMetadata(call, fetch);
         call.DueAt = Instant.Min(call.DueAt, hasNews ? Now : Now.PlusMs(int.Max(0, fetch.MaxWaitMs)));
 
-        // The time of a quorum's fetch includes its read.
-        var slackMs = isOfQuorum ? 5 * WakeMaxMs : WakeMaxMs;
+        // The time of a quorum's fetch includes its read, which takes many steps with a tiny buffer.
+        var readsSlowly = cluster.World.Options.Knobs.SegmentWalkBytes < Knobs.Usual.SegmentWalkBytes;
+        var slackMs = !isOfQuorum ? WakeMaxMs : readsSlowly ? ResponseMaxMs : 5 * WakeMaxMs;
         if (Now.MsSince(Instant.Max(call.DueAt, call.Server.Node.PausedUntil)) > slackMs)
         {
             Fail(call, $"still waits, although it was due at {call.DueAt}");
         }
+    }
+
+    private bool IsOutdated(ServedCall call, FetchPart resting)
+    {
+        var (replica, spec) = (resting.Partition!, resting.Spec);
+        var follower = replica.Leading?.Find(call.Sender.Value);
+        return replica.IsRemoved || replica.Log.IsOffline
+            || (spec.CurrentLeaderEpoch >= 0 && spec.CurrentLeaderEpoch != replica.Epoch.Value)
+            || resting.HighWatermark != replica.HighWatermark.Value
+            || resting.LogStartOffset != replica.Log.StartOffset.Value
+            || (cluster.Has(call.Sender)
+                && (follower is not { IsInIsr: true } || follower.End != replica.Log.WrittenEnd));
     }
 
     private static bool HasMetadata(ServedCall call, FetchRequest fetch) =>

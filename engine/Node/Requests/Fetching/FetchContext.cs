@@ -1,5 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Replication;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -14,10 +16,11 @@ public sealed class FetchContext
     private const short FirstVersionWithStorageError = 6;
     private const short FirstVersionWithLeaders = 16;
 
-    private readonly FetchSessions.Session? _session;
+    private readonly FetchSession? _session;
     private readonly bool _isFull;
+    private (IPartitionWatcher Watcher, bool IsFollower)? _watching;
 
-    private FetchContext(ErrorCode error, FetchSessions.Session? session, bool isFull, List<FetchPart> parts)
+    private FetchContext(ErrorCode error, FetchSession? session, bool isFull, List<FetchPart> parts)
     {
         Error = error;
         _session = session;
@@ -28,29 +31,74 @@ public sealed class FetchContext
     /// <summary>The fetch session error. After an error <see cref="Parts"/> is empty.</summary>
     public ErrorCode Error { get; }
 
-    /// <summary>The partitions of the fetch, in the order in which they are read.</summary>
+    /// <summary>
+    /// The partitions of the fetch, in the order in which they are read. A resting partition of the session
+    /// is added when it changes, which may happen during a read.
+    /// </summary>
     public List<FetchPart> Parts { get; }
 
     public int SessionId => _session?.Id ?? 0;
+
+    /// <summary>The partitions that the fetch covers without reading them.</summary>
+    internal IReadOnlyCollection<FetchSessionEntry> Resting => IsLatest ? _session!.Resting : [];
+
+    /// <summary>Whether the fetch reads or watches each partition of its session that is awake.</summary>
+    private bool IsComplete => !IsLatest || _session!.Awake.Count == Parts.Count;
+
+    /// <summary>True if a resting partition has joined the fetch while it waited.</summary>
+    internal bool WasRoused { get; private set; }
+
+    private bool IsLatest => _session?.Running == this;
 
     public static FetchContext Refused(ErrorCode error) => new(error, null, true, []);
 
     public static FetchContext WithoutSession(List<FetchPart> parts) =>
         new(ErrorCode.None, null, true, parts);
 
-    internal static FetchContext Of(FetchSessions.Session session, bool isFull)
+    internal static FetchContext Of(FetchSession session, bool isFull)
     {
-        var parts = new List<FetchPart>(session.Count);
-        foreach (var part in session.InOrder)
+        var parts = new List<FetchPart>(session.Awake.Count);
+        foreach (var part in session.Awake)
         {
             parts.Add(part.TakePart());
         }
-        return new FetchContext(ErrorCode.None, session, isFull, parts);
+        return session.Running = new FetchContext(ErrorCode.None, session, isFull, parts);
+    }
+
+    /// <summary>Registers a waiting fetch with its partitions, also with those that join later.</summary>
+    internal void Watch(IPartitionWatcher watcher, bool isFollower)
+    {
+        _watching = (watcher, isFollower);
+        foreach (var part in Parts)
+        {
+            part.Partition?.Waits.Watch(watcher, isFollower);
+        }
+    }
+
+    internal void Unwatch()
+    {
+        var (watcher, isFollower) = _watching!.Value;
+        _watching = null;
+        foreach (var part in Parts)
+        {
+            part.Partition?.Waits.Unwatch(watcher, isFollower);
+        }
+    }
+
+    internal void Join(FetchPart part)
+    {
+        Parts.Add(part);
+        if (_watching is var (watcher, isFollower))
+        {
+            WasRoused = true;
+            part.Partition!.Waits.Watch(watcher, isFollower);
+        }
     }
 
     /// <summary>Ends the fetch: unpins its log segments, and returns its parts to the session.</summary>
     public void Release()
     {
+        LeaveSession();
         foreach (var part in Parts)
         {
             part.Release();
@@ -69,19 +117,31 @@ public sealed class FetchContext
         {
             return Parts;
         }
+        Invariant.Assert(IsComplete);
+        var mayRest = IsLatest && _session.IsLarge;
+        LeaveSession();
         var responded = new List<FetchPart>();
-        foreach (var part in Parts)
+        var awakeCount = 0;
+        for (var i = 0; i < Parts.Count; i++)
         {
+            var part = Parts[i];
             if (part.SessionEntry is { IsForgotten: false } remembered
                 && remembered.UpdateSent(part, _isFull))
             {
                 responded.Add(part);
+                remembered.Rouse();    // a later fetch on another connection may have put it to rest
                 if (!_isFull && part.Records.SizeBytes > 0)
                 {
                     _session.MoveToEnd(remembered);
                 }
             }
+            else if (mayRest && _session.TryRest(part))
+            {
+                continue;
+            }
+            Parts[awakeCount++] = part;
         }
+        Parts.RemoveRange(awakeCount, Parts.Count - awakeCount);
         return responded;
     }
 
@@ -124,6 +184,14 @@ public sealed class FetchContext
             ];
         }
         return response;
+    }
+
+    private void LeaveSession()
+    {
+        if (IsLatest)
+        {
+            _session!.Running = null;
+        }
     }
 
     /// <summary>

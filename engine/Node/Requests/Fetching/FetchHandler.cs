@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
@@ -36,7 +35,8 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             exchange.Respond(ErrorResponses.ToSession(request, exchange.Version, ErrorCode.InvalidRequest));
             return;
         }
-        var context = _sessions.Begin(request, exchange.Version, _node.Shard.Now);
+        var viewer = FetchViewer.Of(_node, request, exchange.Access);
+        var context = _sessions.Begin(request, exchange.Version, _node.Shard.Now, viewer);
         if (context.Error != ErrorCode.None)
         {
             exchange.Respond(new FetchResponse { ErrorCode = context.Error });
@@ -94,7 +94,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         }
 
         /// <summary>Null unless the fetch waits for records.</summary>
-        internal List<FetchPart>? WaitingParts => _isWaiting ? _context.Parts : null;
+        internal FetchContext? Waiting => _isWaiting ? _context : null;
 
         public void Start() => _ = ReadThenWait();
 
@@ -150,6 +150,10 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             {
                 return;
             }
+            if (_context.WasRoused)
+            {
+                _node.Shard.Trace.Mark(_reading.IsReplica ? "follower-roused" : "consumer-roused");
+            }
             _isWoken = true;
             StopWaiting();
             _ = ReadThenRespond();
@@ -184,7 +188,8 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
                 || _reading.HasOlderSegment
                 || _reading.IsOverQuota
                 || _request.MaxWaitMs <= 0
-                || !_context.Parts.Exists(static part => part.Partition is not null))
+                || (_context.Resting.Count == 0
+                    && !_context.Parts.Exists(static part => part.Partition is not null)))
             {
                 return true;
             }
@@ -210,7 +215,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         {
             _isWaiting = true;
             _exchange.SetWaiter(this);
-            _context.Parts.ForEach(part => part.Partition?.Waits.Watch(this, _reading.IsReplica));
+            _context.Watch(this, _reading.IsReplica);
             _deadline = _deadlines.Add(_node.Shard.Now.PlusMs(_request.MaxWaitMs), this);
         }
 
@@ -218,7 +223,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         {
             _isWaiting = false;
             _deadlines.Remove(_deadline);
-            _context.Parts.ForEach(part => part.Partition?.Waits.Unwatch(this, _reading.IsReplica));
+            _context.Unwatch();
         }
 
         private void Respond()

@@ -16,7 +16,7 @@ public sealed class FetchPart(FetchKey key, FetchSpec spec)
     public FetchKey Key { get; } = key;
 
     /// <summary>The partition's entry in the fetch session, or null without a session.</summary>
-    internal FetchSessions.SessionPart? SessionEntry { get; init; }
+    internal FetchSessionEntry? SessionEntry { get; init; }
 
     public FetchSpec Spec { get; } = spec;
 
@@ -131,6 +131,12 @@ public sealed class FetchPart(FetchKey key, FetchSpec spec)
 
     /// <summary>Whether the client had all records at the last read, and all were committed.</summary>
     internal bool IsIdle => Spec.FetchOffset == Bound.Value && HighWatermark == Bound.Value;
+
+    /// <summary>The partition's <see cref="RestingReaders.ChangeCount"/> before the last read.</summary>
+    internal long ChangeCount { get; set; }
+
+    /// <summary>Whether the last read found nothing to do, and the partition has not changed since.</summary>
+    internal bool IsSettled => IsIdle && ChangeCount == Partition?.Resting.ChangeCount;
 
     public bool HasRecordsToRead =>
         Diverging is null && PreferredReplica < 0 && Spec.FetchOffset < Bound.Value;

@@ -52,8 +52,9 @@ internal sealed class FetchReading(
         var partialBytes = 0L;
         HasOlderSegment = false;
         var isChecked = Report();
-        foreach (var part in context.Parts)
+        for (var i = 0; i < context.Parts.Count; i++)
         {
+            var part = context.Parts[i];
             if (!isChecked)
             {
                 Resolve(part);
@@ -151,8 +152,9 @@ internal sealed class FetchReading(
             return false;
         }
         _hasReported = true;
-        foreach (var part in context.Parts)
+        for (var i = 0; i < context.Parts.Count; i++)
         {
+            var part = context.Parts[i];
             Resolve(part);
             if (part is { Error: ErrorCode.None, Diverging: null })
             {
@@ -177,6 +179,7 @@ internal sealed class FetchReading(
         part.Partition = node.Find(topic, topicId.IsZero ? null : topicId, index, out var error);
         if (part.Partition is { } partition)
         {
+            part.ChangeCount = partition.Resting.OnRead();
             error = CheckRole(partition, part.Spec.CurrentLeaderEpoch);
             if (error == ErrorCode.None)
             {

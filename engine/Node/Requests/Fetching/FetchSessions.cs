@@ -16,7 +16,7 @@ public sealed class FetchSessions(int slots, Prng random)
     private const int NoSession = -1;
     private const short FirstVersionWithTopicIds = 13;
 
-    private readonly OrderedMap<int, Session> _byId = [];
+    private readonly OrderedMap<int, FetchSession> _byId = [];
     private long _entryCount;    // of all sessions
 
     public int Count => _byId.Count;
@@ -29,7 +29,11 @@ public sealed class FetchSessions(int slots, Prng random)
     /// <summary>
     /// Creates, updates or closes the request's session, and returns the partitions to read.
     /// </summary>
-    public FetchContext Begin(FetchRequest request, short version, Instant now)
+    public FetchContext Begin(FetchRequest request, short version, Instant now) =>
+        Begin(request, version, now, viewer: default);
+
+    /// <inheritdoc cref="Begin(FetchRequest, short, Instant)"/>
+    internal FetchContext Begin(FetchRequest request, short version, Instant now, in FetchViewer viewer)
     {
         if (request.SessionEpoch is NewSession or NoSession)
         {
@@ -47,6 +51,7 @@ public sealed class FetchSessions(int slots, Prng random)
         {
             return FetchContext.Refused(ErrorCode.FetchSessionTopicIdError);
         }
+        session.OnRequest(viewer);
         if (!TryUpdate(session, request.Topics, request.ForgottenTopicsData, now))
         {
             return FetchContext.Refused(ErrorCode.FetchSessionIdNotFound);
@@ -67,7 +72,7 @@ public sealed class FetchSessions(int slots, Prng random)
         if (request.SessionEpoch == NewSession && request.Topics.Count > 0
             && (Count < slots || TryEvict(now)))
         {
-            var session = new Session(FreeId(), version >= FirstVersionWithTopicIds);
+            var session = new FetchSession(FreeId(), version >= FirstVersionWithTopicIds, Knobs);
             _byId.Add(session.Id, session);
             if (TryUpdate(session, request.Topics, [], now))
             {
@@ -87,7 +92,8 @@ public sealed class FetchSessions(int slots, Prng random)
 
     /// <summary>Applies a request. Without room, closes the session and returns false.</summary>
     private bool TryUpdate(
-        Session session, List<FetchRequestTopic> topics, List<FetchRequestForgottenTopic> left, Instant now)
+        FetchSession session, List<FetchRequestTopic> topics, List<FetchRequestForgottenTopic> left,
+        Instant now)
     {
         _entryCount -= session.EntryCount;
         foreach (var topic in topics)
@@ -130,7 +136,7 @@ public sealed class FetchSessions(int slots, Prng random)
 
     private bool TryEvict(Instant now)
     {
-        Session? oldest = null;
+        FetchSession? oldest = null;
         foreach (var session in _byId.Values)
         {
             oldest = oldest is null || session.LastUsed < oldest.LastUsed ? session : oldest;
@@ -143,8 +149,9 @@ public sealed class FetchSessions(int slots, Prng random)
         return true;
     }
 
-    private void Remove(Session session)
+    private void Remove(FetchSession session)
     {
+        session.Close();
         _byId.Remove(session.Id);
         _entryCount -= session.EntryCount;
     }
@@ -158,130 +165,5 @@ public sealed class FetchSessions(int slots, Prng random)
         }
         while (_byId.ContainsKey(id));
         return id;
-    }
-
-    /// <summary>
-    /// The partitions that one client fetches, cached so that its requests need not list them (KIP-227). They
-    /// are read in order. A partition that returned records moves to the end, so that none starves
-    /// (KAFKA-12330).
-    /// </summary>
-    internal sealed class Session(int id, bool usesTopicIds)
-    {
-        private readonly LinkedList<SessionPart> _order = new();
-        private readonly Dictionary<FetchKey, LinkedListNode<SessionPart>> _byKey = [];
-
-        public int Id { get; } = id;
-
-        /// <summary>
-        /// Whether topics are identified by id. A session cannot mix names and ids (KIP-516).
-        /// </summary>
-        public bool UsesTopicIds { get; } = usesTopicIds;
-
-        /// <summary>The epoch the next fetch must carry.</summary>
-        public int NextEpoch { get; private set; } = 1;
-
-        public Instant LastUsed { get; set; }
-
-        public int Count => _byKey.Count;
-
-        /// <summary>The partitions, of which each with a long topic name counts as several.</summary>
-        public long EntryCount { get; private set; }
-
-        public IEnumerable<SessionPart> InOrder => _order;
-
-        /// <summary>Adds a partition or updates its fetch parameters.</summary>
-        public SessionPart Put(FetchKey key, FetchSpec spec)
-        {
-            if (!_byKey.TryGetValue(key, out var node))
-            {
-                node = _order.AddLast(new SessionPart(key));
-                _byKey.Add(key, node);
-                EntryCount += EntriesOf(key);
-            }
-            node.Value.Spec = spec;
-            return node.Value;
-        }
-
-        public void Forget(FetchKey key)
-        {
-            if (_byKey.Remove(key, out var node))
-            {
-                node.Value.IsForgotten = true;
-                _order.Remove(node);
-                EntryCount -= EntriesOf(key);
-            }
-        }
-
-        /// <summary>Moves a partition of this session to the end of the read order.</summary>
-        public void MoveToEnd(SessionPart part)
-        {
-            Invariant.Assert(!part.IsForgotten);
-            var node = _byKey[part.Key];
-            _order.Remove(node);
-            _order.AddLast(node);
-        }
-
-        public void AdvanceEpoch() => NextEpoch = EpochAfter(NextEpoch);
-
-        private static int EntriesOf(FetchKey key) => 1 + (key.Topic.Length / MemoryBudget.TextBytesPerEntry);
-    }
-
-    /// <summary>One partition of a fetch session: its fetch parameters and the offsets last sent.</summary>
-    internal sealed class SessionPart(FetchKey key)
-    {
-        private long _sentCompacted = -1;
-        private FetchPart? _spare;    // null while a fetch uses it, because two fetches may overlap
-
-        public FetchKey Key { get; } = key;
-
-        public FetchSpec Spec { get; set; }
-
-        /// <summary>
-        /// True once the client has removed the partition from the session. An earlier fetch may still refer
-        /// to this object.
-        /// </summary>
-        public bool IsForgotten { get; set; }
-
-        /// <summary>The high watermark last sent; -1 forces the partition into the next response.</summary>
-        public long SentHighWatermark { get; set; } = -1;
-
-        public long SentLogStartOffset { get; set; } = -1;
-
-        /// <summary>Returns a part for a new fetch. An idle partition reuses the last fetch's.</summary>
-        public FetchPart TakePart()
-        {
-            var part = _spare?.Spec == Spec ? _spare : new FetchPart(Key, Spec) { SessionEntry = this };
-            _spare = null;
-            return part;
-        }
-
-        public void KeepPart(FetchPart ended)
-        {
-            ended.Clear();
-            _spare = ended;
-        }
-
-        /// <summary>
-        /// Returns whether the response must include the partition (KIP-227), and records its offsets as
-        /// sent.
-        /// </summary>
-        public bool UpdateSent(FetchPart part, bool isFull)
-        {
-            var hasChanged = part.Records.SizeBytes > 0
-                || part.Diverging is not null
-                || part.PreferredReplica >= 0
-                || part.HighWatermark != SentHighWatermark
-                || part.LogStartOffset != SentLogStartOffset
-                || part.CompactedByAll != _sentCompacted
-                || part.Error != Wire.ErrorCode.None;
-            // A follower that is told to truncate ignores the offsets in this response, so the next response
-            // must repeat them.
-            SentHighWatermark = part.Error == Wire.ErrorCode.None && part.Diverging is null
-                ? part.HighWatermark
-                : -1;
-            SentLogStartOffset = part.LogStartOffset;
-            _sentCompacted = part.CompactedByAll;
-            return hasChanged || isFull;
-        }
     }
 }
