@@ -116,11 +116,16 @@ public sealed class ModelCompaction
             }
         }
         var mustStay = isLast || last.Contains(batch.BaseOffset.Value);
+        var beginsEpoch = batch.Epoch.Value > 0
+            && ReferenceEquals(batch, _before.Find(other => other.Epoch == batch.Epoch));
         if (left is null)
         {
-            return mustStay ? $"the required last batch at {batch.BaseOffset} is missing" : null;
+            return mustStay ? $"the required last batch at {batch.BaseOffset} is missing"
+                : beginsEpoch ? $"the first batch of leader epoch {batch.Epoch} is missing"
+                : null;
         }
-        if (left.Records.Count == 0 && !mustStay && !_lastBefore.Contains(batch.BaseOffset.Value))
+        if (left.Records.Count == 0 && !mustStay && !beginsEpoch
+            && !_lastBefore.Contains(batch.BaseOffset.Value))
         {
             return $"the batch at {batch.BaseOffset} is still there, empty";
         }

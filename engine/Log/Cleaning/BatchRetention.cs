@@ -12,14 +12,16 @@ namespace Testbed.Log;
 /// The last batch of an active producer is kept, even if empty, so that replaying the log gives the same
 /// sequences and epochs (KAFKA-5490). Compaction replaces a group of segments with one new segment. The
 /// group's last batch is kept too, so that the new segment ends where the replaced segments ended. After a
-/// crash during the replacement, that end offset tells recovery which old segments to delete.
+/// crash during the replacement, that end offset tells recovery which old segments to delete. The first
+/// batch of a leader epoch is kept, because a replica that copies or recovers the log learns from it where
+/// the epoch starts. With a later start, that replica would let a follower keep diverged records (KIP-101).
 /// </remarks>
 public static class BatchRetention
 {
     public static BatchDecision Of(in CleanedBatch batch, in RemovalRule rule) => new(
         KeepsRecords: !batch.IsSettled
             || (batch.IsControl && !rule.MayRemove(batch.Last, batch.DeleteHorizonMs)),
-        KeepsHeader: batch.IsLastOfProducer || batch.IsLastOfGroup,
+        KeepsHeader: batch.IsLastOfProducer || batch.IsLastOfGroup || batch.BeginsEpoch,
         StartsHorizon: batch is { IsControl: true, IsSettled: true, DeleteHorizonMs: null });
 }
 
@@ -41,7 +43,11 @@ public readonly record struct CleanedBatch(
     bool IsSettled,
     bool IsLastOfProducer,
     bool IsLastOfGroup,
-    long? DeleteHorizonMs);
+    long? DeleteHorizonMs)
+{
+    /// <summary>Whether the batch has a higher leader epoch than the batch before it, and not 0.</summary>
+    internal bool BeginsEpoch { get; init; }
+}
 
 /// <summary>The decision of <see cref="BatchRetention"/> for one batch.</summary>
 /// <param name="KeepsRecords">

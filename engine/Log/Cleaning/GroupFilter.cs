@@ -18,6 +18,7 @@ internal sealed class GroupFilter(
     private readonly ByteBuffer _scratch = new(shard.Buffers);
     private CleanedWriter _output = null!;    // set by Begin
     private bool _isLastSource;
+    private int _leaderEpoch;    // the highest epoch of all batches so far
 
     public bool IsDone => false;
 
@@ -60,7 +61,11 @@ internal sealed class GroupFilter(
             IsSettled(batch, kind, ended),
             task.Producers.IsLastBatch(batch),
             isLast && _isLastSource,
-            batch.DeleteHorizonMs);
+            batch.DeleteHorizonMs)
+        {
+            BeginsEpoch = batch.PartitionLeaderEpoch > _leaderEpoch,
+        };
+        _leaderEpoch = int.Max(_leaderEpoch, batch.PartitionLeaderEpoch);
         var keeping = BatchRetention.Of(facts, task.Removal);
         var filtered = _filter.Filter(batch, keeping);
         if (filtered.Kind == FilteredKind.Unreadable)

@@ -1,3 +1,4 @@
+using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Sim;
@@ -7,7 +8,7 @@ using Xunit;
 namespace Testbed.Tests.Sim.Clusters;
 
 /// <summary>
-/// Compaction has taken all records of a leader's epoch away, and the replica that leads next never had any.
+/// Compaction has removed all records of a leader epoch, and the next leader copies the compacted log.
 /// </summary>
 public sealed class CompactedEpochTests
 {
@@ -15,8 +16,11 @@ public sealed class CompactedEpochTests
 
     private readonly ClusterBench _bench = new(seed: 31, count: 5);
 
-    [Fact]
-    public void Who_has_read_them_reads_on()
+    /// <param name="forgetsEpoch">The next leader lacks the epoch, as after Kafka's compaction.</param>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_copy_knows_the_epoch_and_its_consumer_continues(bool forgetsEpoch)
     {
         var (first, next) = (_bench.Others[0], _bench.Others[1]);
         var topic = new CompactedTopic(_bench, [first.Value]);
@@ -34,7 +38,14 @@ public sealed class CompactedEpochTests
         topic.LetClean();
         topic.Reassign(next.Value);
         _bench.Until(() => topic.Image.Replicas.Count == 1 && topic.Image.Leader == next);
-        Assert.DoesNotContain(topic.Copy(next).Log.Epochs.Starts, static one => one.Start.Value == 1);
+        var epochs = topic.Copy(next).Log.Epochs;
+        Assert.Contains(epochs.Starts, static one => one.Start.Value == 1);
+        if (forgetsEpoch)
+        {
+            var later = epochs.Starts.Where(static one => one.Start.Value > 1).ToList();
+            epochs.TruncateFromEnd(new Offset(1));
+            later.ForEach(one => epochs.Assign(one.Epoch, one.Start));
+        }
         Assert.NotEqual(0, Read(consumer));
     }
 
@@ -46,7 +57,7 @@ public sealed class CompactedEpochTests
         _bench.Until(() => _bench.IsBooted(leader) && topic.Image.Leader == leader);
     }
 
-    /// <summary>How many records there are.</summary>
+    /// <summary>Returns the number of records up to the end.</summary>
     private int Read(PartitionConsumer consumer)
     {
         var count = 0;

@@ -115,7 +115,9 @@ internal sealed class NaiveCompaction(
                 && (live.LastData.Value == -1
                     ? batch.IsControl && live.Epoch == batch.ProducerEpoch
                     : live.LastData.Value == batch.Last));
-        return isLastOfGroup || isLastOfProducer;
+        var beginsEpoch = batch.LeaderEpoch > 0
+            && !log.Exists(other => other.Base < batch.Base && other.LeaderEpoch == batch.LeaderEpoch);
+        return isLastOfGroup || isLastOfProducer || beginsEpoch;
     }
 
     private static TestBatch Emptied(TestBatch batch) =>
