@@ -20,6 +20,7 @@ internal sealed class CleanedWriter(
     private int _writtenBytes;        // excludes pending batches
     private Offset? _end;             // end offset of the last batch
     private long? _firstTimestampMs;
+    private bool _hasFiles;
 
     /// <summary>The I/O throttle, or null for no limit.</summary>
     public ByteRateLimiter? Pace { get; init; }
@@ -36,7 +37,7 @@ internal sealed class CleanedWriter(
     {
         var path = PathOf(PartitionFileKind.Log);
         var opened = await disk.Open(path, OpenMode.CreateEmpty);
-        _log = opened.File;
+        (_log, _hasFiles) = (opened.File, opened.File is not null);
         return _log is null ? Failure(path, opened.Status) : null;
     }
 
@@ -104,14 +105,24 @@ internal sealed class CleanedWriter(
         return named.IsOk ? null : Failure(directory, named.Status);
     }
 
-    /// <summary>Deletes the files. If that fails, they are deleted when the log is next opened.</summary>
-    public async EngineTask Discard()
+    /// <summary>
+    /// Deletes the files. If one stays, the log must go offline. <see cref="SwapRecovery"/> would take it as
+    /// the sign that a later swap is not committed, and delete the only copy of that segment.
+    /// </summary>
+    public async EngineTask<CleanFailure?> Discard()
     {
         CloseLog();
+        CleanFailure? failure = null;
         for (var kind = PartitionFileKind.Log; kind <= PartitionFileKind.TransactionIndex; kind++)
         {
-            await disk.Delete(PathOf(kind));
+            if ((await disk.Delete(PathOf(kind))).Status is not (IoStatus.Ok or IoStatus.NotFound)
+                && _hasFiles)
+            {
+                failure ??= CleanFailure.OfDisk(
+                    IoStatus.Failed, $"file {PathOf(kind)} in {disk.Name} cannot be deleted");
+            }
         }
+        return failure;
     }
 
     public void Release() => _pending.Release();

@@ -163,7 +163,7 @@ public sealed class LogCleaner
         }
         else
         {
-            await output.Discard();
+            failure = await output.Discard() ?? failure;
         }
         output.Release();
         return failure;
