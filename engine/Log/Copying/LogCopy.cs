@@ -208,17 +208,24 @@ public sealed class LogCopy
         {
             _sizes[name] = end;
         }
+        else if (start == 0)
+        {
+            _sizes.Remove(name);
+        }
         // It is no error if the source was deleted or truncated. A truncated file is copied again later.
         return outcome.Read == IoStatus.NotFound
-            || (outcome.Read == IoStatus.Failed && WasTruncated(name, end))
+            || (outcome.Read == IoStatus.Failed && MayHaveShrunk(name, end))
             || Check(outcome);
     }
 
-    /// <summary>Whether the segment was truncated while it was being copied.</summary>
-    private bool WasTruncated(string segment, long end) => !_hasLock
-        && PartitionFile.TryParse(segment, out var file)
-        && file.Kind == PartitionFileKind.Log
-        && !_store.Segments.Any(known => known.BaseOffset == file.Base && known.SizeBytes >= end);
+    /// <summary>
+    /// Whether the file may have been truncated during its copy. Any index may have been. If its disk has
+    /// failed instead, <see cref="Finish"/> notices that.
+    /// </summary>
+    private bool MayHaveShrunk(string name, long end) => !_hasLock
+        && PartitionFile.TryParse(name, out var file)
+        && (file.Kind != PartitionFileKind.Log
+            || !_store.Segments.Any(known => known.BaseOffset == file.Base && known.SizeBytes >= end));
 
     /// <summary>Copies a producer snapshot or a checksum atomically, because recovery trusts it.</summary>
     private async EngineTask<bool> CopySnapshot(string name, long sizeBytes)

@@ -24,7 +24,7 @@ internal sealed class LogRetention(IShard shard, PartitionLog log)
     private async EngineTask<int> Delete(Offset highWatermark, long nowMs)
     {
         var verdict = await Decide(highWatermark, nowMs);
-        if (verdict.DeletableCount == 0)
+        if (verdict.DeletableCount == 0 || !log.IsUsable)
         {
             return 0;
         }

@@ -175,6 +175,11 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
             && await walker.Peek(size) is { } batch
             && batch.EndOffset <= target)
         {
+            if (batch.BaseOffset < segment.EndOffset || batch.EndOffset <= batch.BaseOffset)
+            {
+                walker.Release();
+                return IoStatus.Failed;    // the file was damaged after it had been written
+            }
             segment.OnWritten(batch.Span);
             walker.Advance(batch);
         }

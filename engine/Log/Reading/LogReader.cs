@@ -76,7 +76,10 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
             // Compaction removed the rest of this segment, so continue with the next.
             segment = store.SegmentOf(segment.EndOffset);
         }
-        return LogSlice.Nothing;
+        // A closed log has no segments. An empty slice would tell the caller that the records are gone.
+        return store.IsClosed && from < bound
+            ? new LogSlice(IoStatus.Failed, default, default, null)
+            : LogSlice.Nothing;
     }
 
     /// <summary>Fails the read. The corruption is logged only once per segment.</summary>
