@@ -48,9 +48,9 @@ internal static class PlantedQuorumBugs
         new("vote-erased", ["K1", "K2"], [
             new(
                 "engine/Node/Quorum/Raft/Roles/Roles.cs",
-                "BecomeUnattached(_replica.After(0, _replica.Timeouts.ElectionBackoffMaxMs));",
+                "BecomeUnattached(\n",
                 "_replica.Remember(_replica.State with { VotedFor = ReplicaKey.None });\n"
-                    + "BecomeUnattached(_replica.After(0, _replica.Timeouts.ElectionBackoffMaxMs));"),
+                    + "BecomeUnattached(\n"),
         ]),
 
         // A leader counts its own unsynced records towards the majority.

@@ -63,8 +63,9 @@ internal sealed class ClusterBench
 
     public Testbed.Node.Node Node(NodeId id) => _nodes[id.Value];
 
-    /// <summary>As the first node that runs sees it.</summary>
-    public NodeId Controller => _nodes.Values.First().Metadata.Controller;
+    /// <summary>The controller of the first running node that knows one.</summary>
+    public NodeId Controller => _nodes.Values.Select(static it => it.Metadata.Controller)
+        .FirstOrDefault(static id => id != NodeId.None, NodeId.None);
 
     /// <summary>All nodes but the one that decides.</summary>
     public IReadOnlyList<NodeId> Others => [.. Ids.Where(id => id != Controller)];

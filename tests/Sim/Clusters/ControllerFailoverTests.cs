@@ -1,5 +1,6 @@
 using System.Linq;
 using Testbed.Client;
+using Testbed.Foundation;
 using Testbed.Sim;
 using Testbed.Wire;
 using Xunit;
@@ -41,6 +42,28 @@ public sealed class ControllerFailoverTests
             bench.Until(() => bench.IsReady);
         }
         AssertSame(bench);
+    }
+
+    [Fact]
+    public void A_split_vote_delays_the_next_controller_only_briefly()
+    {
+        var bench = new ClusterBench(seed: 4, count: 3);
+        var splitCount = 0;
+        for (var round = 0; round < 300; round++)
+        {
+            var (controller, survivor) = (bench.Controller, bench.Node(bench.Others[0]).Quorum!);
+            var (epoch, killedAt) = (survivor.Epoch, bench.World.Now);
+
+            bench.Crash(controller, CrashKind.Process);
+            bench.Until(() => survivor.Epoch > epoch && survivor.LiveLeader != NodeId.None);
+
+            Assert.InRange(bench.World.Now.MsSince(killedAt), 0, 300);
+            splitCount += survivor.Epoch.Value - epoch.Value - 1;
+            bench.World.Restart(controller);
+            bench.Until(() => bench.IsReady);
+            bench.World.RunForMs(1_000);
+        }
+        Assert.InRange(splitCount, 3, 100);
     }
 
     /// <summary>An answer that is lost on the way says nothing: then it is asked again.</summary>

@@ -8,16 +8,21 @@ namespace Testbed.Node.Quorum;
 /// </summary>
 internal sealed class Campaign : Role
 {
+    /// <summary>After a split vote, candidates wait for up to this many times the round's duration.</summary>
+    private const int BackoffRounds = 8;
+
     private readonly Replica _replica;
     private readonly Roles _roles;
     private readonly bool _isPreVote;
     private readonly Ballots _ballots;
+    private readonly Instant _beganAt;
 
     public Campaign(Replica replica, Roles roles, bool isPreVote)
     {
         _replica = replica;
         _roles = roles;
         _isPreVote = isPreVote;
+        _beganAt = replica.Now;
         _ballots = new Ballots(
             replica.Voters.Latest,
             VoteRules.VotesNeeded(replica.IsNewcomer, replica.Voters.Latest));
@@ -73,7 +78,9 @@ internal sealed class Campaign : Role
         }
         else if ((_ballots.IsLost && !_replica.IsNewcomer) || _replica.Now >= Deadline)
         {
-            _roles.LoseElection();
+            var roundMs = _replica.Now.MsSince(_beganAt);
+            _roles.LoseElection(
+                _isPreVote ? long.MaxValue : _replica.Timeouts.RetryBackoffMs + (BackoffRounds * roundMs));
         }
     }
 }

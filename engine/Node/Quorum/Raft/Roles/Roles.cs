@@ -128,7 +128,7 @@ internal sealed class Roles
     /// Handles a lost round. If the epoch has a leader, the replica follows it again, because it may still be
     /// alive. Otherwise a random backoff keeps candidates from colliding again.
     /// </summary>
-    public void LoseElection()
+    public void LoseElection(long backoffMaxMs = long.MaxValue)
     {
         if (HasOtherLeader)
         {
@@ -136,7 +136,8 @@ internal sealed class Roles
         }
         else
         {
-            BecomeUnattached(_replica.After(0, _replica.Timeouts.ElectionBackoffMaxMs));
+            BecomeUnattached(
+                _replica.After(0, long.Min(backoffMaxMs, _replica.Timeouts.ElectionBackoffMaxMs)));
         }
     }
 
