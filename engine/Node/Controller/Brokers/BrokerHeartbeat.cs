@@ -29,13 +29,16 @@ public static class BrokerHeartbeat
             return new BrokerHeartbeatResponse { ErrorCode = ErrorCode.StaleBrokerEpoch };
         }
         var id = new NodeId(request.BrokerId);
-        var session = sessions.Of(draft.Image.Broker(id)!) with
+        var before = sessions.Of(draft.Image.Broker(id)!);
+        var session = before with
         {
             LastContact = now,
             AppliedOffset = new Offset(request.CurrentMetadataOffset),
             IsUnheard = false,
         };
-        var isNews = !sessions.HasHeard(id);
+        // A new controller counts the broker of its own process as heard before any heartbeat.
+        var isNews = !sessions.HasHeard(id)
+            || (before.AppliedOffset == Offset.None && !draft.Image.Broker(id)!.IsFenced);
         var isCaughtUp = session.AppliedOffset >= session.RegisteredAt;
         if (request.CordonedLogDirs is { } cordoned
             && !cordoned.SequenceEqual(draft.Image.Broker(id)!.CordonedDirectories))
