@@ -6,6 +6,7 @@ using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Node.Replication;
 using Testbed.Node.Requests;
+using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Placement;
@@ -22,6 +23,7 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
 
     private readonly List<Partition> _due = [];
     private readonly WaitList _settled = new(node.Shard);
+    private readonly Dictionary<Partition, Uuid?> _confirmed = [];    // the last report; null if unanswered
     private bool _isAsking;
 
     /// <summary>Queues a report, unless the metadata is already correct.</summary>
@@ -52,7 +54,16 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
         && node.Image.Topic(partition.TopicId)?.Partitions[partition.Name.Partition] is { } image
         && image.Replicas.Contains(node.Settings.NodeId.Value)
         && image.DirectoryOf(node.Settings.NodeId.Value) is var known
-        && (partition.Log.IsOffline ? IsTrusted(partition.Log, known) : known != partition.Log.LogDir.Id);
+        && (partition.Log.IsOffline
+            ? IsTrusted(partition.Log, known)
+            : known != partition.Log.LogDir.Id || MayHaveMisled(partition));
+
+    /// <summary>
+    /// Whether the controller may have applied a report that this node's metadata does not show yet. After a
+    /// move there and back, the metadata would then only seem to be right.
+    /// </summary>
+    private bool MayHaveMisled(Partition partition) =>
+        _confirmed.TryGetValue(partition, out var directory) && directory != partition.Log.LogDir.Id;
 
     /// <summary>
     /// Whether the controller still considers this offline log online. The failure of a whole log directory
@@ -70,9 +81,16 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
     {
         while (_due.Count > 0)
         {
-            await controller.Ask<AssignReplicasToDirsResponse>(Write(), TimeoutMs);
-            // Ignore the response and wait for the change to appear in the committed metadata.
+            var told = _due.ConvertAll(static it => (Partition: it, Directory: DirectoryIdOf(it)));
+            told.ForEach(it => _confirmed[it.Partition] = null);
+            var response = await controller.Ask<AssignReplicasToDirsResponse>(Write(), TimeoutMs);
+            if (response?.ErrorCode == ErrorCode.None)
+            {
+                told.ForEach(it => _confirmed[it.Partition] = it.Directory);
+            }
+            // Wait for the change to appear in the committed metadata.
             await node.Shard.Delay(RetryMs);
+            _due.FindAll(partition => !IsMisplaced(partition)).ForEach(it => _confirmed.Remove(it));
             _due.RemoveAll(partition => !IsMisplaced(partition));
             _settled.WakeAll();
         }
