@@ -50,15 +50,8 @@ internal sealed class BrokerServer(NodeContext node)
         : !IsServing ? "it is opening its partitions"
         : null;
 
-    public IEnumerable<GroupStatus> Groups =>
-        (_parts?.Groups.Loaded ?? []).SelectMany(static partition => partition.Groups.All).Select(
-            static group => new GroupStatus(
-                group.Id,
-                group.Members.StateName,
-                [.. group.Offsets.All.Select(static one => (one.Key, new Offset(one.Value.Offset)))])
-            {
-                StreamsEpoch = (group.Members as StreamsMembers)?.Group.Epoch,
-            });
+    public IEnumerable<Group> Groups =>
+        (_parts?.Groups.Loaded ?? []).SelectMany(static partition => partition.Groups.All);
 
     /// <summary>
     /// Binds the listeners. Requests wait until <see cref="Start"/> has completed. Returns an error message,

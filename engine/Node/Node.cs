@@ -83,10 +83,26 @@ public sealed class Node
         ConnectionCount = (_broker?.ConnectionCount ?? 0) + (_controller?.ConnectionCount ?? 0),
         Replicas = isComplete ? [.. Partitions.All.Select(ReplicaStatus.Of)] : [],
         Directories = [.. _directories.Select(DirectoryStatus.Of)],
-        Groups = isComplete && _broker is not null ? [.. _broker.Groups] : [],
+        Groups = isComplete && _broker is not null ? [.. _broker.Groups.Select(GroupStatus.Of)] : [],
         ShareSessionCount = _broker?.ShareSessionCount ?? 0,
         Shares = isComplete && _broker is not null ? [.. _broker.Shares] : [],
     };
+
+    /// <summary>
+    /// Describes the node completely, and lets other work run in between. Each replica and group is described
+    /// as it is when its turn comes.
+    /// </summary>
+    internal async EngineTask<NodeStatus> DescribeInTurns()
+    {
+        var replicas = await _context.Shard.ConvertInTurns([.. Partitions.All], ReplicaStatus.Of);
+        var groups = await _context.Shard.ConvertInTurns([.. _broker?.Groups ?? []], GroupStatus.Of);
+        return Describe(isComplete: false) with
+        {
+            Replicas = replicas,
+            Groups = groups,
+            Shares = [.. _broker?.Shares ?? []],
+        };
+    }
 
     /// <summary>Takes a log directory offline, for a failure that only the host can notice.</summary>
     public void FailDirectory(string path, string reason) =>

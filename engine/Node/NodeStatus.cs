@@ -3,6 +3,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Controller;
+using Testbed.Node.Groups;
 using Testbed.Node.Replication;
 using Testbed.Node.Shares;
 
@@ -88,4 +89,12 @@ public sealed record GroupStatus(
 {
     /// <summary>The group epoch of a streams group; null for other group types.</summary>
     internal int? StreamsEpoch { get; init; }
+
+    internal static GroupStatus Of(Group group) => new(
+        group.Id,
+        group.Members.StateName,
+        [.. group.Offsets.All.Select(static one => (one.Key, new Offset(one.Value.Offset)))])
+    {
+        StreamsEpoch = (group.Members as StreamsMembers)?.Group.Epoch,
+    };
 }

@@ -129,7 +129,7 @@ public sealed class NodeHost : IAsyncDisposable
     /// <summary>Returns the node's state, or null once the node has stopped. Thread-safe.</summary>
     /// <param name="isComplete">False to leave out the replicas and the groups.</param>
     public Task<NodeStatus?> Describe(bool isComplete) =>
-        Ask<NodeStatus?>(reply => reply(WithRefused(_node!.Describe(isComplete))));
+        Ask<NodeStatus?>(reply => _ = Describe(isComplete, reply));
 
     /// <summary>Keeps the node from using this many more of the process's last file descriptors.</summary>
     public void ReserveDescriptors(int count) => _shard.Descriptors.Reserved = count;
@@ -234,6 +234,9 @@ public sealed class NodeHost : IAsyncDisposable
     private TlsLayer TlsOf(ListenerSecurity listener) => (TlsLayer)_security.TlsOf(listener);
 
     private void Report(SecurityReloaded reloaded) => _shard.Post(() => _shard.Trace.Emit(reloaded));
+
+    private async EngineTask Describe(bool isComplete, Action<NodeStatus> reply) =>
+        reply(WithRefused(isComplete ? await _node!.DescribeInTurns() : _node!.Describe(isComplete: false)));
 
     private NodeStatus WithRefused(NodeStatus status) => _refused.Count == 0 ? status : status with
     {

@@ -1,3 +1,6 @@
+using System;
+using System.Collections.Generic;
+
 namespace Testbed.Foundation;
 
 /// <summary>Provides the equivalent of Task.Delay for <see cref="EngineTask"/> methods.</summary>
@@ -17,6 +20,22 @@ public static class ShardWaiting
         var turn = new EngineOp<bool>(shard);
         turn.Complete(true);
         return turn;
+    }
+
+    /// <summary>Converts many items, and yields whenever the shard has worked for too long.</summary>
+    internal static async EngineTask<List<TResult>> ConvertInTurns<TItem, TResult>(
+        this IShard shard, List<TItem> items, Func<TItem, TResult> convert)
+    {
+        var results = new List<TResult>(items.Count);
+        foreach (var item in items)
+        {
+            if (shard.ShouldYield())
+            {
+                await shard.Yield();
+            }
+            results.Add(convert(item));
+        }
+        return results;
     }
 
     private sealed class Alarm(EngineOp<bool> elapsed) : IWork

@@ -15,7 +15,10 @@ internal sealed class ClusterChangeReporter
 {
     private const int NamesMax = 3;
 
-    private readonly List<PartitionChanged> _changes = [];    // changes of the current metadata batch
+    // The partitions of the current metadata batch, by the broker that leads them or changes their ISR.
+    private readonly OrderedDictionary<int, Names> _led = [];
+    private readonly OrderedDictionary<int, Names> _left = [];
+    private readonly OrderedDictionary<int, Names> _joined = [];
     private QuorumRoleChanged? _active;     // the role with the last known active controller
     private bool _isRetrying;               // the node has returned to it, but may not reach it
     private bool _isLost;                   // no controller is active
@@ -78,38 +81,67 @@ internal sealed class ClusterChangeReporter
     {
         if (change.After.Replicas.Count > 1)
         {
-            _changes.Add(change);
+            Count(change);
         }
         if (change.ToCome > 0)
         {
             return [];
         }
-        var lines = _changes
-            .Where(static one => one.HasNewLeader)
-            .GroupBy(static one => one.After.Leader)
-            .Select(static moved => moved.Key == NodeId.None
-                ? $"no leader for {Names(moved)}: the replicas in sync are offline"
-                : $"broker {moved.Key} leads {Names(moved)}")
-            .Concat(OfIsr("left", static one => one.Before!.Isr.Except(one.After.Isr)))
-            .Concat(OfIsr("joined", static one => one.After.Isr.Except(one.Before!.Isr)))
-            .ToArray();
-        _changes.Clear();
+        string[] lines =
+        [
+            .. _led.Select(static it => it.Key == NodeId.None.Value
+                ? $"no leader for {it.Value}: the replicas in sync are offline"
+                : $"broker {it.Key} leads {it.Value}"),
+            .. _left.Select(static it => $"broker {it.Key} has left the ISR of {it.Value}"),
+            .. _joined.Select(static it => $"broker {it.Key} has joined the ISR of {it.Value}"),
+        ];
+        Array.ForEach([_led, _left, _joined], static it => it.Clear());
         return lines;
     }
 
-    /// <param name="verb">Either "joined" or "left".</param>
-    /// <param name="brokersOf">Selects the brokers that joined or left the ISR of one partition.</param>
-    private IEnumerable<string> OfIsr(string verb, Func<PartitionChanged, IEnumerable<int>> brokersOf) =>
-        _changes
-            .Where(static one => one.Before is not null)
-            .SelectMany(one => brokersOf(one).Select(broker => (broker, one)))
-            .GroupBy(static one => one.broker, static one => one.one)
-            .Select(changed => $"broker {changed.Key} has {verb} the ISR of {Names(changed)}");
-
-    private static string Names(IEnumerable<PartitionChanged> changes)
+    /// <summary>Runs on the main shard for each partition of a failover, so it must be cheap.</summary>
+    private void Count(PartitionChanged change)
     {
-        var all = changes.Select(static one => $"{one.Partition}").ToList();
-        var named = string.Join(", ", all.Take(NamesMax));
-        return all.Count > NamesMax ? $"{named} and {all.Count - NamesMax} more" : named;
+        if (change.HasNewLeader)
+        {
+            Add(_led, change.After.Leader.Value);
+        }
+        if (change.Before is { } before)
+        {
+            AddMissing(_left, before.Isr, change.After.Isr);
+            AddMissing(_joined, change.After.Isr, before.Isr);
+        }
+
+        void AddMissing(OrderedDictionary<int, Names> to, IReadOnlyList<int> isr, IReadOnlyList<int> other)
+        {
+            for (var i = 0; i < isr.Count; i++)
+            {
+                if (!other.Contains(isr[i]))
+                {
+                    Add(to, isr[i]);
+                }
+            }
+        }
+
+        void Add(OrderedDictionary<int, Names> to, int broker) =>
+            (to.TryGetValue(broker, out var names) ? names : to[broker] = new()).Add(change.Partition);
+    }
+
+    /// <summary>The first names of some partitions, and the number of the others.</summary>
+    private sealed class Names
+    {
+        private readonly List<string> _first = [];
+        private int _count;
+
+        public void Add(TopicPartition partition)
+        {
+            if (++_count <= NamesMax)
+            {
+                _first.Add($"{partition}");
+            }
+        }
+
+        public override string ToString() =>
+            string.Join(", ", _first) + (_count > NamesMax ? $" and {_count - NamesMax} more" : "");
     }
 }

@@ -8,16 +8,39 @@ namespace Testbed.Node.Groups;
 public sealed class GroupOffsets
 {
     private readonly SortedDictionary<TopicPartition, CommittedOffset> _offsets = [];
+    private readonly SortedSet<Uuid> _topics = [];
 
     public int Count => _offsets.Count;
 
     /// <summary>The offsets, sorted by topic and partition.</summary>
     public IReadOnlyCollection<KeyValuePair<TopicPartition, CommittedOffset>> All => _offsets;
 
+    /// <summary>The topic ids of all offsets, and perhaps of some removed ones.</summary>
+    internal IReadOnlyCollection<Uuid> KnownTopics => _topics;
+
     /// <summary>Returns the partition's committed offset, or null if there is none.</summary>
     public CommittedOffset? Find(TopicPartition partition) => _offsets.GetValueOrDefault(partition);
 
-    public void Set(TopicPartition partition, CommittedOffset committed) => _offsets[partition] = committed;
+    public void Set(TopicPartition partition, CommittedOffset committed)
+    {
+        _offsets[partition] = committed;
+        _topics.Add(committed.TopicId);
+    }
+
+    /// <summary>
+    /// Returns the offsets that belong to one of these topics, or have no topic id. It visits no offset of a
+    /// group that has never had such a one.
+    /// </summary>
+    internal List<KeyValuePair<TopicPartition, CommittedOffset>> MaybeOf(IReadOnlySet<Uuid> topics)
+    {
+        bool IsAsked(Uuid topic) => topic.IsZero || topics.Contains(topic);
+        if (!_topics.Any(IsAsked))
+        {
+            return [];
+        }
+        _topics.IntersectWith(_offsets.Values.Select(static it => it.TopicId));
+        return [.. _offsets.Where(one => IsAsked(one.Value.TopicId))];
+    }
 
     public void Remove(TopicPartition partition) => _offsets.Remove(partition);
 

@@ -74,9 +74,7 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
     /// <summary>Deletes the offsets of topics that were deleted while no coordinator was active.</summary>
     public void OnLoaded()
     {
-        var topics = new SortedSet<Uuid>(groups.All
-            .SelectMany(static group => group.Offsets.All)
-            .Select(static one => one.Value.TopicId));
+        var topics = new SortedSet<Uuid>(groups.All.SelectMany(static group => group.Offsets.KnownTopics));
         topics.RemoveWhere(id => host.Topics.Find(id) is not null);
         if (topics.Count > 0)
         {
@@ -92,10 +90,8 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
     {
         foreach (var group in groups.All.ToList())
         {
-            DropSettled(group, group.Offsets.All
-                .Where(one => one.Value.TopicId.IsZero
-                    ? IsObsolete(one.Key, one.Value)
-                    : deleted.Contains(one.Value.TopicId))
+            DropSettled(group, group.Offsets.MaybeOf(deleted)
+                .Where(one => !one.Value.TopicId.IsZero || IsObsolete(one.Key, one.Value))
                 .Select(static one => one.Key));
         }
     }
