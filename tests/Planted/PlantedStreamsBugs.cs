@@ -33,7 +33,7 @@ internal static class PlantedStreamsBugs
 
         // A member gets an active task that a member of another process still runs.
         new("task-active-twice", ["G20"], [
-            new(Folder + "StreamsGroup.cs", "HoldersOf(task).Count > 0", "HoldersOf(task).Count > 1"),
+            new(Folder + "StreamsGroup.cs", "(member.Id).Count > 0", "(member.Id).Count > 1"),
         ]),
 
         // A thread gets a task while another thread of its process still has the standby.

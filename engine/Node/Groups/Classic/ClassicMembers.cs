@@ -39,7 +39,7 @@ public sealed class ClassicMembers : IGroupMembers
     public bool IsRebalancing =>
         Group.State is ClassicState.PreparingRebalance or ClassicState.CompletingRebalance;
 
-    public bool IsVoid => Group is { State: ClassicState.Empty, Generation: 0 }
+    public bool IsVoid => Group is { State: ClassicState.Empty, Generation: 0, Recorded: null }
         && _rebalance.PendingCount == 0;
 
     public long EmptySinceMs => Group.StateSinceMs;

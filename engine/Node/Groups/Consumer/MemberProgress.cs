@@ -34,7 +34,8 @@ internal sealed class MemberProgress(
         if (hasChanged || before.State != MemberState.Stable || before.Epoch != group.AssignmentEpoch)
         {
             var next = new Reconciliation<TopicIdPartition>(
-                group.AssignmentEpoch, TargetOf(memberId), owned, group.IsOwned).Next(before);
+                group.AssignmentEpoch, TargetOf(memberId), owned,
+                one => group.IsOwned(one) && !before.Revoking.ContainsKey(one)).Next(before);
             if (!ReferenceEquals(next, before))
             {
                 changes.Add(ConsumerRecords.Assignment(group.Id, memberId, MemberAssignment.Of(next)));

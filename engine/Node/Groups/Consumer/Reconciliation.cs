@@ -13,12 +13,12 @@ namespace Testbed.Node.Groups;
 /// <param name="Epoch">The epoch of the target assignment.</param>
 /// <param name="Target">The member's target assignment.</param>
 /// <param name="Owned">The partitions that the member reports as owned; null if it did not send them.</param>
-/// <param name="IsOwned">Tells whether a partition is assigned to any member or pending revocation.</param>
+/// <param name="IsTaken">Tells whether another member must release a partition first.</param>
 internal sealed record Reconciliation<T>(
     int Epoch,
     ImmutableSortedSet<T> Target,
     IReadOnlySet<T>? Owned,
-    Func<T, bool> IsOwned)
+    Func<T, bool> IsTaken)
     where T : struct
 {
     /// <summary>Returns the member's next assignment, or the same object if nothing changes.</summary>
@@ -39,7 +39,7 @@ internal sealed record Reconciliation<T>(
                 };
         }
         var missing = Target.Except(kept.Keys);
-        var free = missing.Where(one => !IsOwned(one) || now.Revoking.ContainsKey(one)).ToList();
+        var free = missing.Where(one => !IsTaken(one)).ToList();
         var state = free.Count < missing.Count ? MemberState.UnreleasedPartitions : MemberState.Stable;
         var isSame = free.Count == 0 && revoked.Count == 0 && now.Revoking.Count == 0;
         return isSame && state == now.State && now.Epoch == Epoch

@@ -67,8 +67,7 @@ public sealed class GroupMigration(GroupCoordinatorConfig terms, IGroupHost host
         {
             var classic = new ClassicGroup(group.Id)
             {
-                // A group in generation 0 counts as not stored, so its record would never get a tombstone.
-                Generation = (former as ConsumerMembers)?.Group.Epoch ?? 1,
+                Generation = (former as ConsumerMembers)?.Group.Epoch ?? 0,
                 StateSinceMs = host.WallMs,
             };
             group.Members = new ClassicMembers(classic, terms, host);

@@ -71,7 +71,7 @@ internal sealed class StreamsGroup(string id)
     /// a task.
     /// </summary>
     public bool IsTaken(StreamsTask task, StreamsMember member) =>
-        (!task.IsStandby && HoldersOf(task).Count > 0)
+        (!task.IsStandby && HoldersOf(task).Remove(member.Id).Count > 0)
         || HoldersOf(task.Active).Concat(HoldersOf(task.Standby))
             .Any(other => other != member.Id && Find(other)?.ProcessId == member.ProcessId);
 

@@ -19,7 +19,8 @@ internal static class StreamsHeartbeatRules
         !node.Settings.Values.Get(Setting.Group.CoordinatorRebalanceProtocols).Contains("streams")
             ? "group.coordinator.rebalance.protocols of the broker does not include 'streams'"
         : node.Image.FeatureLevel(Features.StreamsVersion) < 1
-            ? "streams groups are not enabled; run `testbed features upgrade --feature streams.version=1`"
+            ? "streams groups are not enabled; once all brokers run this release, "
+                + "run `testbed features upgrade --feature streams.version=1`"
         : null;
 
     /// <summary>Returns the error response for an invalid request, or null for a valid one.</summary>
