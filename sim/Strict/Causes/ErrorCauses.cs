@@ -20,7 +20,6 @@ internal static class ErrorCauses
         call.Exchange.Policy.IsOfController ? OfControllers(call, error)
         : IsOfWorkload(call.Api, error, client) || IsOfShares(call.Api, error) ? ErrorCause.Protocol
         : error == ErrorCode.UnknownTopicId && CommitsToDeletedTopic(call) ? ErrorCause.Protocol
-        : error == ErrorCode.UnknownTopicOrPartition && ChecksDeletedShare(call) ? ErrorCause.Protocol
         : error == ErrorCode.UnsupportedVersion && LacksShares(call, client) ? ErrorCause.Protocol
         : error == ConditionalAppend.Lost && IsConditional(call) ? ErrorCause.Protocol
         : OfBrokers(error);
@@ -41,11 +40,6 @@ internal static class ErrorCauses
     private static bool CommitsToDeletedTopic(ServedCall call) =>
         call.Request is OffsetCommitRequest commit
         && commit.Topics.Exists(topic => call.Server.Node.View?.Knows(topic.TopicId) == false);
-
-    /// <summary>A share group may still list a deleted topic when it looks for lost state.</summary>
-    private static bool ChecksDeletedShare(ServedCall call) =>
-        call.Request is ReadShareGroupStateSummaryRequest summary
-        && summary.Topics.Exists(topic => call.Server.Node.View?.Knows(topic.TopicId) == false);
 
     private static ErrorCause OfControllers(ServedCall call, ErrorCode error) => error switch
     {

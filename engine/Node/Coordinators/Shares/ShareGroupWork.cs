@@ -107,7 +107,7 @@ internal sealed class ShareGroupWork(GroupPartition host, ShareMembers members, 
     /// </summary>
     private async EngineTask ReplaceLost()
     {
-        var known = Partitions.Initialized;
+        var known = Partitions.Initialized.Where(it => host.Topics.Find(it.Topic) is not null).ToList();
         var summaries = await AskAll(ApiKey.ReadShareGroupStateSummary, known);
         _ = await AskAll(ApiKey.InitializeShareGroupState, known.Where(
             (_, i) => summaries[i] is { IsOk: true, State: { StateEpoch: 0, StartOffset: < 0 } }));

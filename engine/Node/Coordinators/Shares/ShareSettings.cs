@@ -33,7 +33,8 @@ internal sealed class ShareSettings(NodeContext node, string group)
     public static AdminError? Obstacle(NodeContext node) =>
         node.Image.FeatureLevel(Features.ShareVersion) > 0 ? null : new(
             ErrorCode.UnsupportedVersion,
-            "share groups are not enabled; run testbed features upgrade --feature share.version=1");
+            "share groups are not enabled; once all brokers run this release, "
+                + "run `testbed features upgrade --feature share.version=1`");
 
     /// <summary>Returns the milliseconds of a validated by_duration:PnDTnHnMnS.</summary>
     public static long AgeMs(string offsetReset)

@@ -45,7 +45,9 @@ internal sealed class RequestQuotas
     public TokenBucket? Begin(Exchange exchange, IRequest request)
     {
         var (access, now) = (exchange.Access, _node.Shard.Now);
-        if (RequestGate.IsOfBroker(access, request) || RegistryTraffic.Includes(access, request, _node.Image))
+        if (RequestGate.IsOfBroker(access, request)
+            || RegistryTraffic.Includes(access, request, _node.Image)
+            || ShareLagTraffic.Includes(access, request))
         {
             return null;
         }

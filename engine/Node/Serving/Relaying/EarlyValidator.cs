@@ -90,6 +90,6 @@ internal sealed class EarlyValidator(IShard shard, IShard mainShard)
     }
 }
 
-/// <summary>What a network shard knows of a batch. The facts are set if it has passed the rules.</summary>
+/// <summary>A network shard's verdict on a batch. The facts are set if it has passed the rules.</summary>
 internal readonly record struct EarlyVerdict(
     (string Name, Uuid Id) Topic, ReadOnlyMemory<byte> Records, ProduceRules? Rules, BatchFacts? Facts);
