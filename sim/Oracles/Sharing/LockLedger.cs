@@ -121,8 +121,14 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
     public void OnSessionClosed(string member) =>
         _locks.Keys.Where(it => _locks[it].Member == member).ToList().ForEach(Unlock);
 
-    public void OnExpired() =>
-        _locks.Keys.Where(it => _locks[it].Until <= broker.Now).ToList().ForEach(Unlock);
+    /// <summary>The broker may count fewer locks, because it forgets those of deleted records.</summary>
+    public void OnExpired(long count)
+    {
+        var due = _locks.Keys.Where(it => _locks[it].Until <= broker.Now).ToList();
+        broker.Require(
+            SharePromises.Lock, count <= due.Count, $"{key}: {count} locks expire, but {due.Count} are due");
+        due.ForEach(Unlock);
+    }
 
     /// <summary>Whether this leader has a reason never to deliver the offset again.</summary>
     public bool MayEnd(long offset)

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Groups;
 using Testbed.Wire;
@@ -59,6 +60,8 @@ internal sealed class ShareGroupChecks(List<string> ids)
             else if (record is { Key: ShareGroupTargetAssignmentMetadataKey key, Value: not null }
                 && Find(written.Groups, key.GroupId) is { } group)
             {
+                var isDated = group.AssignedMs > 0 || group.Members.Count == 0;
+                broker.Require(Promise, isDated, $"the assignment of {group.Id} has no time");
                 CheckTarget(broker, group);
             }
         }
@@ -72,14 +75,16 @@ internal sealed class ShareGroupChecks(List<string> ids)
     }
 
     /// <summary>Returns the check of the response.</summary>
-    public Action<IResponse> OnHeartbeat(ShareBroker broker, ShareGroupHeartbeatRequest request)
+    public Action<IResponse> OnHeartbeat(
+        ShareBroker broker, ShareGroupHeartbeatRequest request, RequestAccess sender)
     {
         var (id, member, table) = (request.GroupId, request.MemberId, TableOf(broker, request.GroupId));
         var (expected, before) = (ErrorOf(broker, table, request), Find(table, id)?.AssignmentOf(member));
         var topics = request.SubscribedTopicNames
             ?? Find(table, id)?.Members.GetValueOrDefault(member)?.SubscribedTopicNames ?? [];
+        var rack = request.RackId ?? Find(table, id)?.Members.GetValueOrDefault(member)?.RackId;
         var arrivedAt = broker.Now;
-        var (wanted, stored) = ("", false);
+        var (wanted, stored, hasHash) = ("", false, false);
         _serving = request;
         _whenHandled = () =>
         {
@@ -88,11 +93,16 @@ internal sealed class ShareGroupChecks(List<string> ids)
             var isTold = request.SubscribedTopicNames is not null || request.MemberEpoch != before?.Epoch
                 || !target.SetEquals(before.Partitions);
             var intervalMs = broker.Number(id, "heartbeat.interval.ms", 5_000);
-            var subscribed = group.Members.GetValueOrDefault(member)?.SubscribedTopicNames;
+            var known = group.Members.GetValueOrDefault(member);
+            var subscribed = known?.SubscribedTopicNames;
+            hasHash = group.TopicsHash != 0 || target.IsEmpty;
             (wanted, stored) = request.MemberEpoch < 0
                 ? (Text(-1, 0, null), subscribed is null)
                 : (Text(group.AssignmentEpoch, intervalMs, isTold ? target : null),
-                    subscribed?.SequenceEqual(topics.Distinct().Order(StringComparer.Ordinal)) == true);
+                    subscribed?.SequenceEqual(topics.Distinct().Order(StringComparer.Ordinal)) == true
+                        && (known!.RackId, known.ClientId) == (rack, sender.ClientId ?? "")
+                        && known.ClientHost.Length > 0
+                        && group.AssignmentOf(member).Partitions.SetEquals(target));
         };
         return response =>
         {
@@ -108,7 +118,9 @@ internal sealed class ShareGroupChecks(List<string> ids)
                     .SelectMany(static it => TopicIdPartition.Of(it.TopicId, it.Partitions));
                 var text = Text(told.MemberEpoch, told.HeartbeatIntervalMs, all);
                 broker.Same(Promise, $"the response to {member}", wanted, text);
-                broker.Require(Promise, stored, $"the group has a wrong subscription of {member}");
+                broker.Require(Promise, stored, $"the group has stored wrong values for {member}");
+                broker.Same(Promise, "the member id in the response", member, told.MemberId);
+                broker.Require(Promise, hasHash, $"{id} has stored no hash of its topics");
                 _heardAt[(table!, id, member)] = arrivedAt;
             }
         };
@@ -118,7 +130,9 @@ internal sealed class ShareGroupChecks(List<string> ids)
     public Action<IResponse> OnDescribe(ShareBroker broker, string id)
     {
         var group = Find(broker, id);
-        var members = group?.Members.Keys.Select(it => (it, group.AssignmentOf(it).Epoch)) ?? [];
+        var members = group?.Members.Select(it => (
+            it.Key, group.AssignmentOf(it.Key).Epoch, it.Value.RackId, it.Value.ClientId, it.Value.ClientHost,
+            string.Join(',', it.Value.SubscribedTopicNames))) ?? [];
         var state = members.Any() ? "Stable" : "Empty";
         var expected =
             group is null ? null : $"{(state, group.Epoch, group.AssignmentEpoch)}{string.Concat(members)}";
@@ -126,7 +140,9 @@ internal sealed class ShareGroupChecks(List<string> ids)
         {
             var told = ((ShareGroupDescribeResponse)response).Groups[0];
             var text = $"{(told.GroupState, told.GroupEpoch, told.AssignmentEpoch)}"
-                + string.Concat(told.Members.Select(static it => (it.MemberId, it.MemberEpoch)));
+                + string.Concat(told.Members.Select(static it => (
+                    it.MemberId, it.MemberEpoch, it.RackId, it.ClientId, it.ClientHost,
+                    string.Join(',', it.SubscribedTopicNames))));
             if (!CoordinatorTerm.IsUnavailable(told.ErrorCode))
             {
                 broker.Same(Promise, $"group {id}", expected, told.ErrorCode == ErrorCode.None ? text : null);

@@ -30,7 +30,9 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
     private readonly HashSet<string> _mayStartLate = [];    // groups that may lack `earliest`
     private readonly ShareStateLog _log;
     private readonly ShareGroupChecks _groups;
+    private readonly List<(ShareBroker Broker, Exchange Exchange)> _unanswered = [];
     private ShareSessionChecks? _serving;
+    private bool _isEnding;    // later requests need no response before the run ends
 
     public ShareOracles(World world, Plan plan, OracleSet oracles)
     {
@@ -75,6 +77,12 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
             && CheckOf(broker, exchange, request) is { } check)
         {
             _open[exchange] = check;
+            if (!_isEnding)
+            {
+                ForgetAnswered();
+                _unanswered.Add((broker, exchange));
+            }
+
             OnMetadata(broker.Id);
         }
     }
@@ -123,8 +131,8 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
             case ShareRecordsAcknowledged it:
                 _serving!.OnApplied(it.Key);
                 break;
-            case ShareLocksExpired it:
-                broker.Ledgers[it.Key].OnExpired();
+            case ShareLocksExpired(var key, var count):
+                broker.Ledgers[key].OnExpired(count);
                 break;
             case ShareSessionClosed(var group, var member):
                 broker.Sessions.Remove((group, member));
@@ -155,6 +163,13 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
             return null;
         }
 
+        _isEnding = true;
+        ForgetAnswered();
+        if (_unanswered is [var (server, exchange), ..])
+        {
+            return new(SharePromises.Response, $"broker {server.Id} never answers {exchange.Access.Api}");
+        }
+
         var prunesSoon = _world.Options.Knobs.SharePruneMs < Knobs.Usual.SharePruneMs;
         foreach (var partition in prunesSoon ? _log.Partitions : [])
         {
@@ -183,6 +198,9 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
             .FirstOrDefault();
     }
 
+    private void ForgetAnswered() =>
+        _unanswered.RemoveAll(static it => it.Exchange.IsCompleted || !it.Broker.IsAlive);
+
     private Partition? LeaderOf(TopicPartition name) => _brokers.Values.Where(static it => it.IsAlive)
         .Select(it => it.Find(name))
         .FirstOrDefault(static it => it is { IsLeader: true, Log.IsOffline: false });
@@ -193,13 +211,13 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
         {
             ShareFetchRequest it => (_serving = new(broker, it) { IsHonest = IsHonest() }).OnResponse,
             ShareAcknowledgeRequest it => (_serving = new(broker, it) { IsHonest = IsHonest() }).OnResponse,
-            ShareGroupHeartbeatRequest it => _groups.OnHeartbeat(broker, it),
+            ShareGroupHeartbeatRequest it => _groups.OnHeartbeat(broker, it, exchange.Access),
             ShareGroupDescribeRequest { GroupIds: [var id] } => _groups.OnDescribe(broker, id),
             DescribeShareGroupOffsetsRequest { Groups: [var it] } => OfAdmin(it.GroupId),
             AlterShareGroupOffsetsRequest it => OfAdmin(it.GroupId),
             DeleteShareGroupOffsetsRequest it => OfAdmin(it.GroupId),
             DeleteGroupsRequest { GroupsNames: [var id] } => OfAdmin(id),
-            _ => null,
+            _ => ShareStateEchoes.CheckOf(broker, request),
         };
 
         bool IsHonest() => _members.Exists(it => SimNode.HostOf(new(it.Id)) == exchange.Remote.Host);
@@ -218,6 +236,7 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
         var index = history.States.FindLastIndex(
             it => it?.LeaderEpoch == state.LeaderEpoch && it.HasRecordsOf(state));
         broker.Require(SharePromises.State, index >= 0, $"{key} is loaded with an uncommitted {state}");
+        broker.Require(SharePromises.State, state.Start >= 0, $"{key} is loaded without a start offset");
         history.Ledgers.Add(
             broker.Ledgers[key] = new LockLedger(broker, key, state, history) { LoadedAt = index });
         broker.Ledgers[key].Look();
@@ -259,6 +278,10 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
         var first = long.Max(stored.Start, given.StartOffset - 1_000);
         var passed = Enumerable.Range(0, int.CreateSaturating(long.Max(0, given.StartOffset - first)));
         var change = StoredShare.Of(given);
+        broker.Require(
+            SharePromises.State,
+            !change.IsDone(change.Start) && change.Records.Keys.Count(change.IsDone) <= given.CompleteCount,
+            $"{key}: the start or the count of complete records does not fit {change}");
         foreach (var offset in passed.Select(it => first + it)
             .Concat(change.Records.Keys.Where(change.IsDone)))
         {

@@ -79,6 +79,7 @@ internal sealed class ShareSessionChecks
         if (fetched is not null)
         {
             JudgeDeliveries(_fetch!, fetched);
+            JudgeLeaders(fetched);
         }
     }
 
@@ -145,6 +146,24 @@ internal sealed class ShareSessionChecks
         if (error == ErrorCode.None)
         {
             part.Ended?.ForEach(part.Ledger!.OnConfirmed);
+        }
+    }
+
+    /// <summary>A partition that is led elsewhere names its leader, with an address (KIP-951).</summary>
+    private void JudgeLeaders(ShareFetchResponse response)
+    {
+        var hints =
+            from topic in response.Responses
+            from part in topic.Partitions
+            where part.ErrorCode == ErrorCode.NotLeaderOrFollower
+            let known = _broker.Image.Topic(topic.TopicId)?.Partitions.ElementAtOrDefault(part.PartitionIndex)
+            where known is not null && _broker.Image.Broker(known.Leader) is { IsFenced: false }
+            select (known, part.CurrentLeader);
+        foreach (var (known, told) in hints)
+        {
+            var isRight = (told.LeaderId, told.LeaderEpoch) == (known.Leader.Value, known.LeaderEpoch.Value)
+                && response.NodeEndpoints.Exists(it => it.NodeId == told.LeaderId && it.Port > 0);
+            _broker.Require(SharePromises.Response, isRight, $"a response lacks the leader {known.Leader}");
         }
     }
 

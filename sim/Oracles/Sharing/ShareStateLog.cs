@@ -112,6 +112,10 @@ internal sealed class ShareStateLog(OracleSet oracles, ICollection<ShareBroker> 
             broker.Fail(SharePromises.State, $"{key}: no call explains the record at {offset}, with {after}");
         }
 
+        broker.Require(
+            SharePromises.State,
+            value is not ShareSnapshotValue it || it is { CreateTimestamp: > 0, WriteTimestamp: > 0 },
+            "a snapshot lacks the times by which Kafka renews it");
         history.States.Add(after);
         if (before is null || after?.StateEpoch != before.StateEpoch || after.Start < before.Start)
         {
