@@ -148,7 +148,7 @@ internal static class ClusterFeatures
         {
             return plan;
         }
-        var nodes = plan.Nodes.Where(static it => it.IsController).OrderBy(_ => random.Next()).ToList();
+        var nodes = random.Shuffled(plan.Nodes.Where(static it => it.IsController));
         Fault[] faults =
         [
             new ProcessCrash(nodes[0].Id, FormedMs) { AtMs = FormedMs },
@@ -173,7 +173,7 @@ internal static class ClusterFeatures
         random.Between(long.Min(FormedMs, plan.DurationMs / 2), plan.DurationMs * 3 / 4);
 
     private static List<int> Shuffled(Plan plan, Prng random) =>
-        [.. plan.Nodes.Where(it => it.IsBroker).Select(it => it.Id).OrderBy(_ => random.Next())];
+        random.Shuffled(plan.Nodes.Where(it => it.IsBroker).Select(it => it.Id));
 
     private static Plan With(Plan plan, IEnumerable<Fault> faults)
     {

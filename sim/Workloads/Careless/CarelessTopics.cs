@@ -30,8 +30,7 @@ internal sealed class CarelessTopics(CarelessClient client, int replicas)
     private List<string> Subscribable => [client.Plan.Topic, .. SamplePatterns.Names];
 
     /// <summary>Returns a subscription, in any order.</summary>
-    public List<string> Some() =>
-        [.. Subscribable.Where(_ => client.Random.Chance(3, 5)).OrderBy(_ => client.Random.Next())];
+    public List<string> Some() => client.Random.Shuffled(Subscribable.Where(_ => client.Random.Chance(3, 5)));
 
     /// <summary>Returns up to three partitions, which may repeat or not exist.</summary>
     public List<TopicPartition> Partitions() =>

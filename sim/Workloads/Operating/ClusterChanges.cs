@@ -56,7 +56,8 @@ internal sealed class ClusterChanges(AdminLine line, ClusterAdminPlan plan)
             (Features.EligibleLeaderReplicas, plan.IsRash ? Random.Below(2) : 1),
             (line.Slips() ? "unknown.version" : "share.version", Random.Between(-1, 2)),
         ];
-        var chosen = levels.OrderBy(_ => Random.Next()).Take(line.OneOf(1, 1, 2)).ToList();
+        var count = line.OneOf(1, 1, 2);
+        var chosen = Random.Shuffled(levels).Take(count).ToList();
         await line.Send<UpdateFeaturesResponse>(version => new UpdateFeaturesRequest
         {
             FeatureUpdates = chosen.ConvertAll(it => Update(it.Name, (short)it.Level, version)),

@@ -190,7 +190,7 @@ internal sealed class ScratchTopics(AdminLine line)
 
     private List<int> Replicas(int count)
     {
-        var replicas = line.Brokers.OrderBy(_ => Random.Next()).Take(count).ToList();
+        var replicas = Random.Shuffled(line.Brokers).Take(count).ToList();
         return !line.Slips() ? replicas
             : line.OneOf<List<int>>(replicas[1..], [.. replicas, replicas[0]], [AdminLine.UnknownNode]);
     }
