@@ -20,10 +20,15 @@ public static class PlanText
         var options = PlanJson.Options();
         try
         {
-            CheckVersion(text);
+            var fields = Parse(text) as JsonObject
+                ?? throw new PlanException("A plan must be a JSON object.");
+            CheckVersion(fields);
             var plan = JsonSerializer.Deserialize<Plan>(text, options)
                 ?? throw new PlanException("The plan is empty.");
             CheckLists(plan);
+            CheckSettings(fields["nodes"]);
+            CheckSettings(fields["clients"]);
+            CheckSettings(fields["faults"]);
             PlanCheck.Check(plan);
             return plan;
         }
@@ -118,10 +123,27 @@ public static class PlanText
         }
     }
 
-    private static void CheckVersion(string text)
+    /// <summary>Rejects null as a setting's value, which the serializer also accepts.</summary>
+    private static void CheckSettings(JsonNode? value, bool isSetting = false)
     {
-        var fields = Parse(text) as JsonObject
-            ?? throw new PlanException("A plan must be a JSON object.");
+        var children = value switch
+        {
+            JsonObject fields => fields.ToList(),
+            JsonArray list => [.. list.Select(static (item, i) => KeyValuePair.Create($"{i}", item))],
+            _ => [],
+        };
+        foreach (var (name, child) in children)
+        {
+            if (child is null && isSetting)
+            {
+                throw new PlanException($"{value!.GetPath()}: {name} is null; give a value, or remove it.");
+            }
+            CheckSettings(child, isSetting || name is "settings" or "configs");
+        }
+    }
+
+    private static void CheckVersion(JsonObject fields)
+    {
         var version = fields["version"]?.ToString();
         if (version != $"{Plan.CurrentVersion}")
         {

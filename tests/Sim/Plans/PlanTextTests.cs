@@ -97,6 +97,9 @@ public sealed class PlanTextTests
         "has all nodes and clients on one side, so no link is cut")]
     [InlineData(
         """{"version": 1, "seed": 1, "durationMs": 0, "nodes": [{"id": 1}]}""", "durationMs and convergeMs")]
+    [InlineData(
+        """{"version": 1, "seed": 1, "durationMs": 9, "nodes": [{"id": 1, "settings": {"a.b": null}}]}""",
+        "$.nodes[0].settings: a.b is null")]
     public void What_is_wrong_with_a_plan_is_told(string text, string problem) =>
         Assert.Contains(problem, Assert.Throws<PlanException>(() => PlanText.Read(text)).Message);
 

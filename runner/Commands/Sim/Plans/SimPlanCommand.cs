@@ -25,7 +25,11 @@ internal static class SimPlanCommand
         flags.AddTo(command);
         command.Add(path);
         command.SetAction(parsed =>
-            Write(output, flags.Draw(parsed)(parsed.GetValue(seed)), parsed.GetValue(path)));
+        {
+            var (recipe, number) = (flags.Recipe(parsed), parsed.GetValue(seed));
+            UnfitFeatures.Warn(output, recipe, new SeedRange(number, number));
+            return Write(output, recipe.Draw(number), parsed.GetValue(path));
+        });
         return command;
     }
 

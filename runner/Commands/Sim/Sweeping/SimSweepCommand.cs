@@ -83,7 +83,11 @@ internal sealed class SimSweepCommand
         flags._seeds.Required = false;
         command.Validators.Add(flags.Validate);
         command.SetAction((parsed, stop) =>
-            new Sweep(flags.Settings(parsed), output, parsed.GetValue(flags._json)).Run(stop));
+        {
+            var settings = flags.Settings(parsed);
+            UnfitFeatures.Warn(output, flags._plan.Recipe(parsed), settings.Seeds);
+            return new Sweep(settings, output, parsed.GetValue(flags._json)).Run(stop);
+        });
         return command;
     }
 
