@@ -7,7 +7,6 @@ using Testbed.Models.Histories;
 using Testbed.Node.Metadata;
 using Testbed.Node.Settings;
 using Testbed.Sim.Faults;
-using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Runs;
@@ -98,7 +97,7 @@ internal sealed class BrokerMachine : IWork, IFaultMachine
         _startedWith = new(_properties);
         var tokens = _cluster.Plan.Security is null ? null : new SimTokens(shard);
         var node = new Testbed.Node.Node(shard, Settings(), tokens);
-        node.Metadata.Watch(new MetadataWatcher(node.Metadata, Node.Id, _cluster.Oracles));
+        node.Metadata.Watch(new MetadataWatcher(node.Metadata, Node.Id, _cluster));
         _cluster.Oracles.Audit?.Watch(Node, node, new Dictionary<string, string>(_properties));
         _cluster.Oracles.Shares?.Watch(Node.Shard!, node, _startedWith);
         var problem = node.Listen();
@@ -146,7 +145,7 @@ internal sealed class BrokerMachine : IWork, IFaultMachine
 /// <summary>
 /// Passes a node's metadata image to the oracles whenever the node has applied new records.
 /// </summary>
-internal sealed class MetadataWatcher(ClusterMetadata metadata, NodeId node, OracleSet oracles)
+internal sealed class MetadataWatcher(ClusterMetadata metadata, NodeId node, Cluster cluster)
     : IMetadataWatcher
 {
     private Offset _seenEnd;
@@ -156,7 +155,7 @@ internal sealed class MetadataWatcher(ClusterMetadata metadata, NodeId node, Ora
         if (metadata.Image.AppliedEnd > _seenEnd)
         {
             _seenEnd = metadata.Image.AppliedEnd;
-            oracles.OnMetadata(node, metadata.Image);
+            cluster.OnMetadata(node, metadata.Image);
         }
     }
 }

@@ -43,6 +43,9 @@ internal sealed class Cluster : IFaultTarget
     /// <summary>Called when the data on a disk can no longer be trusted.</summary>
     public Action<SimDisk, DamageKind>? Damaged { get; set; }
 
+    /// <summary>Called when faults have left only a replica that lacks committed records.</summary>
+    public Action<SimDisk, DamageKind>? LossExceeded { get; set; }
+
     /// <summary>The bootstrap servers for clients.</summary>
     public IReadOnlyList<NetworkAddress> Bootstrap
     {
@@ -83,6 +86,17 @@ internal sealed class Cluster : IFaultTarget
     public BrokerMachine Machine(int node) => _machines[node];
 
     IFaultMachine IFaultTarget.Machine(int node) => Machine(node);
+
+    /// <summary>Called when a node has applied metadata records.</summary>
+    public void OnMetadata(NodeId node, MetadataImage image)
+    {
+        Oracles.OnMetadata(node, image);
+        if (_budget.FindSoleCandidate() is { } machine)
+        {
+            World.Trace.Mark(machine.Id, "only-restored-replica-left");
+            machine.Disks.ToList().ForEach(disk => LossExceeded?.Invoke(disk, DamageKind.Anything));
+        }
+    }
 
     /// <summary>
     /// Crashes a node. If the topics cannot tolerate a power cut, only the process dies and the page cache is

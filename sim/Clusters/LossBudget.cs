@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Controller;
 using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Runs;
@@ -12,6 +13,7 @@ namespace Testbed.Sim.Runs;
 internal sealed class LossBudget(Cluster cluster)
 {
     private readonly SortedDictionary<TopicPartition, SortedSet<int>> _suffered = [];    // nodes with a loss
+    private readonly List<(SimNode Machine, TopicPartition Partition)> _unnoticed = [];
 
     /// <summary>
     /// Whether this machine may lose power now. If so, charges the loss to the partitions that it hosts.
@@ -75,9 +77,24 @@ internal sealed class LossBudget(Cluster cluster)
         if (isBearable)
         {
             Charge(machine, [partition]);
+            _unnoticed.Add((machine, partition));
         }
         return isBearable;
     }
+
+    /// <summary>
+    /// Returns a machine whose replica has lost records, and has become the only member of the ISR and ELR
+    /// before its node could open it. No broker can prevent that, and the controller must elect this replica.
+    /// </summary>
+    public SimNode? FindSoleCandidate()
+    {
+        _unnoticed.RemoveAll(static it => it.Machine.View?.Find(it.Partition) is not null);
+        return _unnoticed.Find(it => ImageOf(it.Partition) is { } image
+            && image.Isr.Concat(image.Elr).ToList() is [var only] && only == it.Machine.Id.Value).Machine;
+    }
+
+    private PartitionImage? ImageOf(TopicPartition partition) =>
+        cluster.NewestMetadata.Topic(partition.Topic)?.Partitions.ElementAtOrDefault(partition.Partition);
 
     private void Charge(SimNode machine, List<TopicPartition> partitions) =>
         partitions.ForEach(partition => _suffered[partition].Add(machine.Id.Value));
@@ -88,8 +105,7 @@ internal sealed class LossBudget(Cluster cluster)
     /// </summary>
     private bool HasAnother(TopicPartition partition, NodeId crashing, SortedSet<int> open)
     {
-        var images = cluster.Oracles.NewestMetadata.Topic(partition.Topic)?.Partitions;
-        var isr = images?.ElementAtOrDefault(partition.Partition)?.Isr ?? [];
+        var isr = ImageOf(partition)?.Isr ?? [];
         return !cluster.Plan.MayLackElr && isr.Any(id => id != crashing.Value
             && !open.Contains(id)
             && cluster.Machine(id).DiskTroubles == 0

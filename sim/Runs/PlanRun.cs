@@ -60,7 +60,7 @@ public sealed class PlanRun : IPlanRun
         FirstOffsets.AddTo(World, plan, _expected);
         _programs = new ClientPrograms(_cluster, _expected);
         Faults = new FaultInjector(_cluster, plan.Faults, plan.DurationMs);
-        _cluster.Damaged = OnDamaged;
+        (_cluster.Damaged, _cluster.LossExceeded) = (OnDamaged, RelaxChecks);
     }
 
     public World World { get; }
@@ -119,9 +119,14 @@ public sealed class PlanRun : IPlanRun
     {
         if (_plan.Promises == PromiseScope.Safety)
         {
-            _expected.IsDamaged = true;
-            World.Damage.Add(disk, World.Now, kind);
+            RelaxChecks(disk, kind);
         }
+    }
+
+    private void RelaxChecks(SimDisk disk, DamageKind kind)
+    {
+        _expected.IsDamaged = true;
+        World.Damage.Add(disk, World.Now, kind);
     }
 
     /// <summary>
@@ -161,6 +166,8 @@ public sealed class PlanRun : IPlanRun
         }
     }
 
+    private bool MustRecover => _plan.Promises == PromiseScope.All && !_expected.IsDamaged;
+
     private List<int> IdsOf(Func<ClientPlan, bool> isWanted) =>
         [.. _plan.Clients.Where(isWanted).Select(static client => client.Id)];
 
@@ -169,7 +176,7 @@ public sealed class PlanRun : IPlanRun
     {
         var limit = Instant.Min(deadline, _until);
         var isDone = World.RunWhile(() => Unfinished() is not null, limit);
-        if (!isDone && limit == deadline && _plan.Promises == PromiseScope.All && Unfinished() is { } broken)
+        if (!isDone && limit == deadline && MustRecover && Unfinished() is { } broken)
         {
             World.Fail(broken, NodeId.None);
         }
@@ -186,7 +193,7 @@ public sealed class PlanRun : IPlanRun
             {
                 World.RunUntil(Instant.Min(World.Now.PlusMs(LookEveryMs), _until));
             }
-            else if (_plan.Promises == PromiseScope.All)
+            else if (MustRecover)
             {
                 World.Fail(broken, NodeId.None);
             }
@@ -203,7 +210,7 @@ public sealed class PlanRun : IPlanRun
     {
         var limit = Instant.Min(deadline, _until);
         var isDone = World.RunWhile(() => !_oracles.AreReplicasTogether, limit);
-        if (!isDone && limit == deadline && World.Violation is null && _plan.Promises == PromiseScope.All)
+        if (!isDone && limit == deadline && World.Violation is null && MustRecover)
         {
             var words = $"within {_plan.ConvergeMs} ms after the last fault not all replicas got in sync";
             World.Fail(new BrokenPromise(RunPromises.Replicates, words), NodeId.None);
@@ -226,7 +233,7 @@ public sealed class PlanRun : IPlanRun
             World.RunUntil(limit);
             return;
         }
-        if (isDone || World.Violation is not null || _plan.Promises == PromiseScope.Safety)
+        if (isDone || World.Violation is not null || !MustRecover)
         {
             return;
         }

@@ -30,8 +30,11 @@ internal static class NothingLeaks
                 spare.RemoveAll(file => DiskTree.ParentOf(file.Path) == replica.Log.Directory);
             }
             var allowed = InUseMax + shard.ConnectionCount;
+            var pins = machine.Running.Partitions.All.Where(static it => !it.Log.IsOffline)
+                .SelectMany(static it => it.Log.Store.Segments).Max(static it => (int?)it.PinCount);
             var problem = shard.LeakedLeases() > allowed ? $"{shard.LeakedLeases()} rented buffers"
                 : spare.Count > allowed ? $"{spare.Count} deleted or repeated files, such as {spare[0].Path},"
+                : pins > allowed ? $"{pins} pins of one segment"
                 : null;
             if (problem is not null)
             {

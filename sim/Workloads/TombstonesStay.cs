@@ -32,8 +32,8 @@ internal sealed class TombstonesStay(ExpectedState expected) : IOracle
             case LogCleaned log when IsCompacted(log.Partition):
                 Of(log.Partition, node).OnCleaned(log.CleanedEnd, time);
                 break;
-            case CleanedSegmentWritten written when IsCompacted(written.Partition):
-                Of(written.Partition, node).IsCleaning = true;
+            case CleanedSegmentWritten(var partition, var start) when IsCompacted(partition):
+                Of(partition, node).OnSegmentWritten(start, time);
                 break;
             case LogOpened log when IsCompacted(log.Partition) && Of(log.Partition, node).IsCleaning:
                 // An interrupted compaction may have come further than the next one will.
@@ -85,16 +85,27 @@ internal sealed class TombstonesStay(ExpectedState expected) : IOracle
 
     private sealed class Log
     {
+        private (Offset Base, Offset LogEnd, Instant At)? _written;    // last by an unfinished compaction
+
         public List<(Offset Base, Offset End, Instant At)> Appends { get; } = [];
 
         public List<(Offset End, Instant At)> Cleanings { get; } = [];
 
-        public bool IsCleaning { get; set; }
+        public bool IsCleaning => _written is not null;
+
+        public void OnSegmentWritten(Offset start, Instant now)
+        {
+            if (_written is { } last && start <= last.Base)
+            {
+                OnCleaned(last.LogEnd, last.At);    // the earlier compaction was interrupted
+            }
+            _written = (start, Appends is [.., var newest] ? newest.End : start, now);
+        }
 
         public void OnCleaned(Offset end, Instant now)
         {
             Cleanings.Add((end, now));
-            IsCleaning = false;
+            _written = null;
         }
 
         /// <summary>

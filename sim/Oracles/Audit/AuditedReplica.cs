@@ -37,6 +37,9 @@ internal sealed class AuditedReplica(
 
     public Instant RebuiltAt { get; private set; } = world.Now;
 
+    /// <summary>Each truncation ends a running compaction, even if it removes no record.</summary>
+    public int TruncationCount { get; set; }
+
     /// <summary>A time before the start of the running compaction.</summary>
     public Instant NotCleaningAt { get; set; } = world.Now;
 

@@ -76,9 +76,12 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
             case ReplicaReplaced replaced:
                 PastOf(node, replaced.Partition).Deleted.Clear();
                 break;
-            case LogTruncating log when Find(node, log.Partition) is { } replica
-                && replica.Segments().TrueForAll(segment => segment.Base >= log.EndOffset):
-                replica.Past.Deleted.Clear();
+            case LogTruncating log when Find(node, log.Partition) is { } replica:
+                replica.TruncationCount++;
+                if (replica.Segments().TrueForAll(segment => segment.Base >= log.EndOffset))
+                {
+                    replica.Past.Deleted.Clear();
+                }
                 break;
             case LogOpened log:
                 OnRebuilt(node, log.Partition, log.EndOffset);

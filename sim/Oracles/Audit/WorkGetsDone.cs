@@ -15,7 +15,7 @@ internal sealed class WorkGetsDone(World world)
     private const long SlackMs = 1_200;
     private const int PostsPerSegment = 20;
 
-    private Dictionary<(AuditedReplica, Instant, int, DueTask), long> _waitedMs = [];
+    private Dictionary<(AuditedReplica, Instant, int, int, DueTask), long> _waitedMs = [];
 
     /// <summary>Restarts all waits, because a disk error may have made the node skip a turn.</summary>
     public void Restart() => _waitedMs.Clear();
@@ -34,7 +34,7 @@ internal sealed class WorkGetsDone(World world)
         {
             foreach (var task in node.Work.Of(replica, node.ValuesOf(replica.Partition.Name.Topic)))
             {
-                var key = (replica, replica.RebuiltAt, replica.Settings.Count, task);
+                var key = (replica, replica.RebuiltAt, replica.TruncationCount, replica.Settings.Count, task);
                 var waitedMs = earlier.TryGetValue(key, out var ms) ? ms + (isIdle ? passedMs : 0) : 0;
                 _waitedMs[key] = waitedMs;
                 replica.Check(PromiseId, waitedMs - slackMs <= task.WithinMs ? null

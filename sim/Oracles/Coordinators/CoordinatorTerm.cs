@@ -43,7 +43,7 @@ internal sealed class CoordinatorTerm(
     /// <summary>The offset at which the latest write begins.</summary>
     public Offset LastWrite { get; private set; }
 
-    /// <summary>What the coordinator is doing, for the message of a violation.</summary>
+    /// <summary>The coordinator's current work, for the message of a violation.</summary>
     public string Step { get; set; } = "Loaded";
 
     /// <summary>Whether the error only tells the client to try again, maybe at another broker.</summary>

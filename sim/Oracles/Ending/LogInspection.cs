@@ -103,7 +103,7 @@ public sealed class LogInspection : IOracle, IDiskWatcher
         }
     }
 
-    private static bool HasSwap(DirectoryNode directory)
+    internal static bool HasSwap(DirectoryNode directory)
     {
         foreach (var file in directory.Live.Keys)
         {

@@ -37,7 +37,12 @@ internal sealed class EpochLedger(string topicId)
 
     public void OnAppended(in BatchAppended batch)
     {
-        _starts.TryAdd(batch.Epoch.Value, batch.BaseOffset);
+        if (!_starts.TryAdd(batch.Epoch.Value, batch.BaseOffset)
+            && IsCompacted && batch.BaseOffset > EndOf(batch.Epoch))
+        {
+            // A reset ledger is learning from a compacted copy. Other replicas may have batches in its gaps.
+            _starts[batch.Epoch.Value] = batch.BaseOffset;
+        }
         _ends[batch.Epoch.Value] = Offset.Max(EndOf(batch.Epoch), batch.EndOffset);
         _checksums.TryAdd((batch.Epoch.Value, batch.BaseOffset.Value), batch.Crc);
     }

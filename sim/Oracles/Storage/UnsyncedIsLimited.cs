@@ -29,7 +29,10 @@ public sealed class UnsyncedIsLimited(Func<string, UnsyncedLimit> limitOf) : IOr
             _nodes.Add(node.Value, times);
         }
         times.OnEvent(time);
-        CheckTimes(world, node, times);
+        if (happened is not NodeCrashed)    // a dead node no longer tells which replicas it has removed
+        {
+            CheckTimes(world, node, times);
+        }
         switch (happened)
         {
             case LogWritten log when limitOf(log.Partition.Topic) is var limit && limit != UnsyncedLimit.None:

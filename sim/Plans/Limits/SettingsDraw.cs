@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Settings;
@@ -15,6 +16,7 @@ internal static class SettingsDraw
     private const int TopicReconfigurer = 410;
     private const int BrokerReconfigurer = 411;
     private const int ValueCount = 3;
+    private const string FetchMinBytes = "replica.fetch.min.bytes";
 
     /// <summary>Gives each node and each topic its own extreme values.</summary>
     public static Plan AddExtremes(Plan plan, Prng random)
@@ -23,12 +25,12 @@ internal static class SettingsDraw
         if (plan.Clients.Any(static client => client is TransactionalPlan or GroupMemberPlan))
         {
             // Each commit would wait for a follower's long poll, so these clients would not finish.
-            ofBrokers.RemoveAll(static setting => setting.Name == "replica.fetch.min.bytes");
+            ofBrokers.RemoveAll(static setting => setting.Name == FetchMinBytes);
         }
         var ofTopics = SettingRanges.OfTopics(withLossy: false).ToList();
         return PlanKnobs.Turn(plan, nameof(Knobs.SegmentHalvings), random) with
         {
-            Nodes = [.. plan.Nodes.Select(it => it with { Settings = Add(it.Settings, ofBrokers, random) })],
+            Nodes = [.. plan.Nodes.Select(node => AddToNode(node, ofBrokers, random))],
             Topics =
             [
                 .. plan.Topics.Select(topic => plan.IsChurned(topic) ? topic
@@ -93,6 +95,20 @@ internal static class SettingsDraw
         Prng random) =>
         given.AddRange(settings.Where(setting => !given.ContainsKey(setting.Name))
             .Select(setting => KeyValuePair.Create(setting.Name, SettingRanges.Draw(setting, random))));
+
+    /// <summary>
+    /// A follower whose minimum exceeds its limit for a partition gets one batch per long poll, and would not
+    /// catch up in time.
+    /// </summary>
+    private static NodePlan AddToNode(NodePlan node, List<SettingDefinition> settings, Prng random)
+    {
+        var drawn = Add(node.Settings, settings, random);
+        var starves = NumberOf(FetchMinBytes) > NumberOf("replica.fetch.max.bytes");
+        return node with { Settings = starves ? drawn.Remove(FetchMinBytes) : drawn };
+
+        long? NumberOf(string name) =>
+            drawn.TryGetValue(name, out var text) ? long.Parse(text, CultureInfo.InvariantCulture) : null;
+    }
 
     private static List<SettingDefinition> Some(IEnumerable<SettingDefinition> settings, Prng random)
     {

@@ -48,13 +48,15 @@ internal sealed class ConnectionsStayOpen(Cluster cluster, Disturbances disturba
     }
 
     /// <summary>
-    /// A fault can delay a login until its deadline, or a request until the session has ended.
+    /// A fault can delay a login until its deadline, or a request until the session has ended. So can slow
+    /// logs, because a broker starts no Produce request while too many bytes wait for the disk.
     /// </summary>
     private bool MayTurnAway(BrokerMachine server, NodeId peer, CloseReason reason)
     {
         var since = cluster.World.Now.PlusMs(reason == CloseReason.Timeout ? -Limits.LoginMaxMs : 0);
         return server.IsStopping || server.Running is null || !disturbances.IsTimely
-            || (cluster.Plan.Security is not null && IsDelayed(peer, since));
+            || (cluster.Plan.Security is not null && IsDelayed(peer, since))
+            || (cluster.Plan.Security is { ReauthMs: > 0 } && disturbances.HasSlowLogs);
     }
 
     /// <summary>

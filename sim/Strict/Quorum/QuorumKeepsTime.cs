@@ -50,7 +50,7 @@ internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances
             FetchSnapshotRequest { Topics: [{ Partitions: [var part] }] } => part.CurrentLeaderEpoch,
             _ => -1,
         };
-        if (call.Exchange.Policy.IsOfController && epoch >= _leaders.GetValueOrDefault(call.Node).Epoch.Value)
+        if (call.Exchange.Policy.IsOfController && epoch == _leaders.GetValueOrDefault(call.Node).Epoch.Value)
         {
             _fetchedAt[(call.Node, call.Sender)] = call.BeganAt;
         }

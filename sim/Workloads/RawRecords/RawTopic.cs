@@ -11,7 +11,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Workloads;
 
-/// <summary>What the parts of one raw client share: its topic, its connections and its checks.</summary>
+/// <summary>The topic, connections and checks that the parts of one raw client share.</summary>
 internal sealed class RawTopic(ClientContext client, Cluster cluster, IReadOnlyList<RawLog> logs)
 {
     public const string PromiseId = "raw-response";

@@ -71,7 +71,7 @@ internal sealed class DiskTree(int diskIndex, bool ignoresCase)
     /// Replaces a top-level directory, or deletes it if <paramref name="files"/> is null. All other directory
     /// entries must already be durable.
     /// </summary>
-    public void Replace(string name, SortedDictionary<string, byte[]>? files, Instant now)
+    public void Replace(string name, SortedDictionary<string, byte[]>? files, Instant now, long wallMs = 0)
     {
         Root.Live.Remove(name);
         Root.Durable.Remove(name);
@@ -82,16 +82,16 @@ internal sealed class DiskTree(int diskIndex, bool ignoresCase)
         var directory = NewDirectory(now);
         foreach (var (fileName, bytes) in files)
         {
-            Put(directory, fileName, bytes);
+            Put(directory, fileName, bytes, wallMs);
         }
         Root.Live.Add(name, directory);
         Root.Durable.Add(name, directory);
     }
 
     /// <summary>Creates a durable file, replacing any file of the same name.</summary>
-    public void Put(DirectoryNode directory, string name, byte[] bytes)
+    public void Put(DirectoryNode directory, string name, byte[] bytes, long wallMs = 0)
     {
-        var file = new FileNode(NextId()) { ExpectedLength = bytes.Length };
+        var file = new FileNode(NextId()) { ExpectedLength = bytes.Length, ModifiedMs = wallMs };
         file.Write(0, bytes);
         file.Sync();
         directory.Live[name] = file;

@@ -214,7 +214,7 @@ public sealed class SimDisk
         Invariant.Assert(_node.Shard is null);
         WriteBack();
         IsTampered = true;
-        Tree.Replace(directory, copy, _world.Now);
+        Tree.Replace(directory, copy, _world.Now, _node.WallMs);
     }
 
     /// <summary>Puts a file into the log directory, as an operator would. The node must be down.</summary>
@@ -222,7 +222,7 @@ public sealed class SimDisk
     {
         Invariant.Assert(_node.Shard is null);
         WriteBack();
-        Tree.Put(Tree.Root, name, bytes);
+        Tree.Put(Tree.Root, name, bytes, _node.WallMs);
     }
 
     /// <summary>Replaces the disk with an empty one. The node must be down.</summary>
@@ -244,7 +244,7 @@ public sealed class SimDisk
         directory.Durable.Remove(name);
         if (bytes is not null)
         {
-            Tree.Put(directory, name, bytes);
+            Tree.Put(directory, name, bytes, _node.WallMs);
         }
     }
 

@@ -8,7 +8,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>What a classic group does with JoinGroup, SyncGroup and Heartbeat requests.</summary>
+/// <summary>The rules of a classic group for JoinGroup, SyncGroup and Heartbeat requests.</summary>
 internal sealed class ClassicContract(ModelGroup group, GenerationContract generations, Func<string> newId)
     : IClassicContract
 {

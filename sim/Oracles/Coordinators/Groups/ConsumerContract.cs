@@ -8,7 +8,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>What a group does with a ConsumerGroupHeartbeat request (KIP-848).</summary>
+/// <summary>The rules of a group for a ConsumerGroupHeartbeat request (KIP-848).</summary>
 internal sealed class ConsumerContract(ModelGroup group, TargetContract targets, MigrationContract migration)
 {
     private const int Joins = 0;

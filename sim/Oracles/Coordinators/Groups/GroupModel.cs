@@ -272,7 +272,7 @@ internal sealed class GroupModel
         .Find(one => _group.Find(one.Id) is null)?.Id ?? "a new member";
 }
 
-/// <summary>What a group of either type owes to members that use the classic protocol.</summary>
+/// <summary>The duties of either type of group to members that use the classic protocol.</summary>
 internal interface IClassicContract
 {
     void Join(ModelMember asked, string protocolType, ExpectedReply reply);

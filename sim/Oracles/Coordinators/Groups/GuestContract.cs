@@ -7,7 +7,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>What a consumer group does with the requests of members that use the classic protocol.</summary>
+/// <summary>The rules of a consumer group for members that use the classic protocol.</summary>
 internal sealed class GuestContract(ModelGroup group, TargetContract targets, Func<string> newId)
     : IClassicContract
 {

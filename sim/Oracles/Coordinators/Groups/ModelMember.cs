@@ -132,7 +132,7 @@ internal sealed class ModelMember(string id, MemberProfile profile)
         + $"[{string.Join(' ', Has.Revoking)}] target [{string.Join(' ', Target)}]";
 }
 
-/// <summary>What a member has said about itself.</summary>
+/// <summary>A member's description of itself.</summary>
 internal sealed record MemberProfile(string? Instance, string ClientId, string Host, int RebalanceMs)
 {
     /// <summary>Null if the group's consumer.session.timeout.ms applies.</summary>

@@ -8,7 +8,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Who may commit and delete a group's offsets, and when they expire.</summary>
+/// <summary>The rules for committing, deleting and expiring a group's offsets.</summary>
 internal sealed class OffsetContract(ModelGroup group, TargetContract targets)
 {
     private CoordinatorTerm Term => group.Term;

@@ -9,7 +9,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>What clients see when they fetch a group's offsets, describe the group or list it.</summary>
+/// <summary>The rules for fetching a group's offsets, and for describing and listing the group.</summary>
 internal sealed class ReadContract(ModelGroup group, TargetContract targets)
 {
     private MetadataImage Image => group.Term.Image;
