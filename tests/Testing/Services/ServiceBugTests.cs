@@ -1,6 +1,8 @@
+using System;
 using System.Linq;
 using Testbed.Testing.Simulation;
 using Testbed.Tests.Shared;
+using Testbed.Tests.Testing.Examples;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -28,6 +30,19 @@ public sealed class ServiceBugTests(ITestOutputHelper output)
         { nameof(RareBugs.Missing_await_of_a_database_call), ClusterFaults.All },
         { nameof(RareBugs.Two_transactions_for_one_order), ClusterFaults.All },
     };
+
+    /// <summary>Prints a figure of docs/figures.md.</summary>
+    [LongTheory]
+    [InlineData(100)]
+    public void The_billing_example_passes(int runs)
+    {
+        var scenario = new ClusterScenario(typeof(Billing), nameof(Billing.Every_order_is_billed_once))
+        {
+            Settings = new() { MaxTest = runs },
+        };
+        Assert.StartsWith($"Ok, passed {runs} runs", scenario.Check());
+        output.WriteLine($"the process has used {Environment.CpuUsage.TotalTime.TotalSeconds:F0} s");
+    }
 
     [LongTheory]
     [MemberData(nameof(Bugs))]

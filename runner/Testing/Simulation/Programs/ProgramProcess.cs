@@ -10,7 +10,7 @@ using System.Runtime.InteropServices;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>
-/// What an operating system and the runtime would keep for one start of a program. The test has one too.
+/// The state of the operating system and the runtime for one start of a program. The test has one too.
 /// </summary>
 internal sealed class ProgramProcess
 {

@@ -4,7 +4,7 @@ using System.IO;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>What the programs of one run keep across their crashes: files and output.</summary>
+/// <summary>The files and output that the programs of one run keep across their crashes.</summary>
 internal sealed class ProgramRun : IDisposable
 {
     private readonly Dictionary<string, List<string>> _output = [];

@@ -63,7 +63,7 @@ internal sealed class ServiceProcess : IWork
     /// <summary>Called once, when the process dies or the run has ended.</summary>
     public Action? Ended { get; set; }
 
-    /// <summary>What rewritten code finds in this process.</summary>
+    /// <summary>The state that rewritten code finds in this process.</summary>
     public ProgramProcess? Program { get; set; }
 
     /// <summary>The branches that a program's own code has taken since its last call.</summary>

@@ -9,7 +9,7 @@ using System.Reflection.PortableExecutable;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>What the loader knows of an assembly without loading it.</summary>
+/// <summary>The facts about an assembly that can be read without loading it.</summary>
 internal sealed record AssemblyFile(
     string Path, string Name, Version Version, IReadOnlyList<string> References)
 {

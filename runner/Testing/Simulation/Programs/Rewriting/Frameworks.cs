@@ -30,7 +30,7 @@ internal static class Frameworks
         ?? throw new InvalidOperationException(
             $"Simulated programs need {framework} {Environment.Version.Major}. Install it.");
 
-    /// <summary>Whoever has loaded this package has found ASP.NET Core for it.</summary>
+    /// <summary>The host that loaded this package has found ASP.NET Core for it.</summary>
     private static IEnumerable<string> Roots() => new[]
     {
         RuntimeEnvironment.GetRuntimeDirectory(),
