@@ -12,7 +12,9 @@ internal static class EngineAreas
 
     private static readonly (string Area, string[] Folders)[] Areas =
     [
-        ("replication", ["Node/Replication", "Node/Followers", "Node/Controller/Partitions", "Log/Epochs"]),
+        ("replication", [
+            "Node/Replication", "Node/Followers", "Node/Requests/Fetching", "Node/Controller/Partitions",
+            "Log/Epochs"]),
         ("quorum", ["Node/Quorum", "Node/Requests/Quorum"]),
         ("shares", ["Node/Shares", "Node/Groups/Share", "Node/Coordinators/Shares", "Node/Requests/Shares"]),
         ("streams", ["Node/Groups/Streams"]),

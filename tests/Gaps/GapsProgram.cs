@@ -23,7 +23,10 @@ internal static class GapsProgram
         };
         try
         {
-            return await root.Parse(args).InvokeAsync(new() { EnableDefaultExceptionHandler = false });
+            var parsed = root.Parse(args);
+            var exitCode = await parsed.InvokeAsync(
+                new() { EnableDefaultExceptionHandler = false, Output = output.Text, Error = output.Error });
+            return parsed.Errors.Count > 0 ? ExitCode.Usage : exitCode;
         }
         catch (CommandException error)
         {

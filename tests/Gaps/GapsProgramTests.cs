@@ -27,6 +27,10 @@ public sealed class GapsProgramTests
     public async Task A_path_outside_the_engine_is_refused() =>
         Assert.Contains("--in 'sim' is no file", await Run($"mutants {OneRun} --in sim", ExitCode.Failed));
 
+    [Fact]
+    public async Task An_unknown_flag_is_a_usage_error() =>
+        Assert.Contains("--seed-range", await Run("coverage --seed-range 1..2", ExitCode.Usage));
+
     private static async Task<string> Run(string arguments, int exitCode = ExitCode.Ok)
     {
         using var printed = new MemoryStream();

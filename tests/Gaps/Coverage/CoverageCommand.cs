@@ -16,12 +16,13 @@ internal sealed class CoverageCommand(Output output)
 {
     private readonly Option<string> _seeds = SeedFlag.New();
     private readonly PlanFlags _plan = new();
+    private readonly Option<int?> _jobs = GapsFlags.Jobs();
 
     public Command Build()
     {
         var command = new Command("coverage", "Lists the branches of the engine that a sweep never takes.")
         {
-            _seeds,
+            _seeds, _jobs,
         };
         _plan.AddTo(command);
         command.SetAction(Run);
@@ -31,7 +32,8 @@ internal sealed class CoverageCommand(Output output)
     private async Task<int> Run(ParseResult parsed, CancellationToken stop)
     {
         using var copy = new ProgramCopy();
-        var code = await Sweep(copy, $"--seeds {SeedFlag.Read(parsed, _seeds)}{_plan.Given(parsed)}", stop);
+        var flags = $"--seeds {SeedFlag.Read(parsed, _seeds)} --jobs {parsed.GetValue(_jobs)}";
+        var code = await Sweep(copy, flags + _plan.Given(parsed), stop);
         var report = copy.PathOf("coverage.json");
         var branches = File.Exists(report) ? CoverletReport.Read(report) : [];
         if (!branches.Exists(static branch => branch.IsTaken))

@@ -1,6 +1,6 @@
 namespace Testbed.Tests.Gaps;
 
-/// <summary>What the seeds so far have shown about one mutant.</summary>
+/// <summary>The results of one mutant on the seeds so far.</summary>
 internal sealed class MutantFate
 {
     public const string Killed = "killed";

@@ -22,11 +22,16 @@ internal static class MutantPrinter
         var table = new TextTable(["area", .. Verdicts]);
         var counts = mutants.Zip(fates)
             .ToLookup(static one => (EngineAreas.Of(one.First.File), one.Second.Verdict));
-        foreach (var area in EngineAreas.All.Intersect(counts.Select(static same => same.Key.Item1)))
+        foreach (var area in EngineAreas.All.Where(static area => area != EngineAreas.Tools))
         {
-            table.Add([area, .. Verdicts.Select(verdict => $"{counts[(area, verdict)].Count()}")]);
+            Add(area, [area]);
         }
+        Add("the core areas", EngineAreas.Core);
+        Add("all", EngineAreas.All);
         output.WriteLine(string.Join('\n', table.Lines().Prepend("")));
         output.WriteLine($"\nseeds={seedCount} mutants={fates.Length} {Totals(fates)}");
+
+        void Add(string name, IEnumerable<string> areas) => table.Add(
+            [name, .. Verdicts.Select(verdict => $"{areas.Sum(area => counts[(area, verdict)].Count())}")]);
     }
 }

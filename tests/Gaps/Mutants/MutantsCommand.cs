@@ -10,20 +10,19 @@ using Testbed.Runner.Sim;
 using Testbed.Runner.Sim.Sweeping;
 using Testbed.Sim.Plans;
 using Testbed.Tests.Shared;
+using static Testbed.Tests.Gaps.GapsFlags;
 
 namespace Testbed.Tests.Gaps;
 
 /// <summary>Draws a sample of mutants, and says which of them a sweep kills.</summary>
 internal sealed class MutantsCommand(Output output)
 {
-    private const int CountMax = 100_000;
-
     private readonly Option<string> _seeds = SeedFlag.New();
     private readonly PlanFlags _plan = new();
     private readonly Option<int?> _count = Number("--count", "The number of mutants.", 150);
     private readonly Option<int?> _sample = Number("--sample", "Another number draws other mutants.", 1);
     private readonly Option<int?> _alone = Number("--alone", "A mutant runs alone on this many seeds.", 5);
-    private readonly Option<int?> _jobs = Number("--jobs", "Worker processes.", Environment.ProcessorCount);
+    private readonly Option<int?> _jobs = Jobs();
 
     private readonly Option<string[]> _paths = new("--in")
     {
@@ -46,14 +45,6 @@ internal sealed class MutantsCommand(Output output)
         command.SetAction((parsed, stop) => inTurn.StartNew(() => Run(parsed, stop), stop).Unwrap());
         return command;
     }
-
-    private static Option<int?> Number(string name, string description, int usual) => new(name)
-    {
-        Description = description,
-        HelpName = "n",
-        CustomParser = NumberFlag.Between(1, CountMax),
-        DefaultValueFactory = _ => usual,
-    };
 
     private static string InRoom(string path)
     {
