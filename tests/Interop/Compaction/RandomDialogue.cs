@@ -150,7 +150,7 @@ internal sealed class RandomDialogue(string topic, int round, ulong seed)
             return;
         }
         var variable = Variable(producer);
-        var isNew = producer > 0;
+        var (isNew, committed) = (producer > 0, _random.Chance(1, 2));
         _isOpen[producer] = false;
         _sequences[producer] = isNew ? 0 : _sequences[producer];
         Say(new
@@ -162,16 +162,25 @@ internal sealed class RandomDialogue(string topic, int round, ulong seed)
                 transactionalId = Transaction(producer),
                 producerId = $"${{{variable}}}",
                 producerEpoch = $"${{{variable}.epoch}}",
-                committed = _random.Chance(1, 2),
+                committed,
             },
             retry = new[] { 51 },
             expect = new { errorCode = 0 },
             save = isNew ? new Dictionary<string, string> { [variable + ".epoch"] = "producerEpoch" } : [],
         });
-
-        // The markers are written after the answer: they are there once the next step is taken.
-        Say(new { sleep = 50 });
+        AwaitMarker(producer, committed ? "CompleteCommit" : "CompleteAbort");
     }
+
+    /// <summary>
+    /// Kafka writes the marker after its response. Until then, the next batch would join the old transaction.
+    /// </summary>
+    private void AwaitMarker(int producer, string state) => Say(new
+    {
+        api = "DescribeTransactions",
+        v = 0,
+        ask = new { transactionalIds = new[] { Transaction(producer) } },
+        until = new Dictionary<string, string> { ["transactionStates[0].transactionState"] = state },
+    });
 
     private void Say(object step) => _lines.Add(JsonSerializer.Serialize(step));
 

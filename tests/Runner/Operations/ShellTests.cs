@@ -104,10 +104,11 @@ public sealed class ShellTests(OwnBroker broker) : IClassFixture<OwnBroker>
     public async Task A_run_of_many_seeds_restarts_itself_with_its_flags_and_leaves_no_file() =>
         Assert.Equal("DOTNET_TieredCompilation=0\nsame\nmany", await Bash("""
             export TMPDIR=$PWD; unset ${!DOTNET_GC*} DOTNET_gcConcurrent DOTNET_TieredCompilation
-            testbed sim run --seconds 1 --seed 1..8 > many &
+            run='sim run --seconds 1 --features none --seed'
+            testbed $run 1..8 > many &
             until [ -s many ] || ! kill -0 $!; do sleep 0.05; done
             grep -ao DOTNET_TieredCompilation=0 /proc/$!/environ
-            wait $! && grep -qF "$(testbed sim run --seconds 1 --seed 1 | sed 's/wall.*//')" many && echo same
+            wait $! && grep -qF "$(testbed $run 1 | sed 's/wall.*//')" many && echo same
             ls
             """));
 
@@ -124,6 +125,7 @@ public sealed class ShellTests(OwnBroker broker) : IClassFixture<OwnBroker>
             $"{AppContext.BaseDirectory}{Path.PathSeparator}{start.Environment["PATH"]}";
         start.Environment["XDG_CONFIG_HOME"] = folder.Path;
         using var bash = Process.Start(start)!;
-        return (await bash.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(2))).TrimEnd();
+        var hang = TimeSpan.FromMinutes(10);    // compiling the simulator takes minutes on a busy machine
+        return (await bash.StandardOutput.ReadToEndAsync().WaitAsync(hang)).TrimEnd();
     }
 }

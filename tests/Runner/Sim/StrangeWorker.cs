@@ -8,10 +8,7 @@ using Testbed.Sim.Runs;
 
 namespace Testbed.Tests.Runner.Sim;
 
-/// <summary>
-/// The test assembly as a program: a worker like `testbed sim worker`, but that something is wrong with its
-/// runs.
-/// </summary>
+/// <summary>Makes the test assembly a worker like `testbed sim worker`, with one defect.</summary>
 public static class StrangeWorker
 {
     /// <summary>After so long something happens that differs from process to process.</summary>
@@ -20,12 +17,26 @@ public static class StrangeWorker
     /// <summary>Plans of this seed bring the process down, or have it wait for ever.</summary>
     public const ulong DeadlySeed = 3;
 
-    /// <param name="wrong">hash-codes, death, starving, spinning or waiting.</param>
+    /// <param name="wrong">hash-codes, death, spinning or waiting.</param>
     internal static WorkerProgram With(string wrong) =>
         new("dotnet", [typeof(StrangeWorker).Assembly.Location, wrong]);
 
+    /// <summary>
+    /// A worker that is slow to print a given response. It runs no plan, so that it stays far below the
+    /// limit of processor time on any machine.
+    /// </summary>
+    internal static WorkerProgram Starving(WorkerResponse response) =>
+        new("dotnet", [typeof(StrangeWorker).Assembly.Location, "starving", response.Write()]);
+
     public static int Main(string[] args)
     {
+        if (args is ["starving", var response])
+        {
+            _ = Console.ReadLine();
+            Starve();
+            Console.WriteLine(response);
+            return ExitCode.Ok;
+        }
         using var output = Output.Standard();
         EventRange? shown = args is [_, "--events", var range] ? EventRange.Parse(range) : null;
         return new PlanWorker(output, Wrong(args[0])).Run(shown);
@@ -35,7 +46,6 @@ public static class StrangeWorker
     {
         "hash-codes" => WithHashCodes,
         "death" => static plan => AtDeadlySeed(plan, static () => Environment.FailFast("planted")),
-        "starving" => static plan => AtDeadlySeed(plan, Starve),
         "spinning" => static plan => AtDeadlySeed(plan, static () => Spin(TimeSpan.MaxValue)),
         _ => static plan => AtDeadlySeed(plan, static () => Thread.CurrentThread.Join()),
     };

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text.Json;
@@ -27,6 +28,15 @@ public sealed class SweepTests : IDisposable
         Assert.StartsWith("mark ", run.Lines[0]);
         Assert.Matches(@"^sweep ok seeds=4 failed=0 simulated=\d+\.\ds wall=\d+\.\d\ds$", run.Lines[^1]);
         Assert.False(Directory.Exists("failures"));
+    }
+
+    [Theory]
+    [InlineData("sweep --seeds 1..2", "any of the first 2 plans")]
+    [InlineData("plan --seed 1", "this plan")]
+    public async Task A_feature_that_fits_no_plan_gets_a_warning(string command, string plans)
+    {
+        var run = await Invocation.Run($"sim {command} --seconds 1 --features spoiled-segments".Split(' '));
+        Assert.Contains($"spoiled-segments does not fit {plans}; add the feature damage.", run.Error);
     }
 
     [Fact]
@@ -98,7 +108,7 @@ public sealed class SweepTests : IDisposable
     [InlineData("spinning")]
     public async Task A_process_that_hangs_is_given_up(string wrong)
     {
-        var run = await Run(WithShortLimit(wrong));
+        var run = await Run(WithShortLimit(StrangeWorker.With(wrong)));
         Assert.Equal(ExitCode.Failed, run.ExitCode);
         Assert.Equal("seed 3 broke run-ends: the run did not finish within 3 s", run.Lines[0]);
     }
@@ -106,7 +116,8 @@ public sealed class SweepTests : IDisposable
     [Fact]
     public async Task A_process_that_is_only_slow_is_not_given_up()
     {
-        var run = await Run(WithShortLimit("starving"));
+        var passed = new WorkerResponse(new PlanOutcome(), 0, new Dictionary<string, long>());
+        var run = await Run(WithShortLimit(StrangeWorker.Starving(passed)));
         Assert.Equal(ExitCode.Ok, run.ExitCode);
         Assert.Contains(run.Lines, line => line.StartsWith("sweep ok seeds=1 ", StringComparison.Ordinal));
     }
@@ -161,10 +172,10 @@ public sealed class SweepTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private SweepSettings WithShortLimit(string wrong) => Settings() with
+    private SweepSettings WithShortLimit(WorkerProgram program) => Settings() with
     {
         Seeds = new SeedRange(StrangeWorker.DeadlySeed, StrangeWorker.DeadlySeed),
-        Programs = [StrangeWorker.With(wrong)],
+        Programs = [program],
         HangTimeout = TimeSpan.FromSeconds(1),
     };
 
