@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Reflection;
 using System.Threading;
+using Testbed.Net;
 
 namespace Testbed.Runner;
 
@@ -15,6 +16,9 @@ internal static class BundledAssemblies
 {
     /// <summary>Short commands end before this time, and a broker's start is not slowed down.</summary>
     private const int DelayMs = 500;
+
+    /// <summary>Below this limit, the assemblies would take the descriptors that a node needs.</summary>
+    private const int DescriptorLimitMin = 512;
 
     // Most nodes need neither, and together they take 200 file descriptors.
     private static readonly string[] Web =
@@ -63,7 +67,10 @@ internal static class BundledAssemblies
     private static void Load(bool isNode)
     {
         Thread.Sleep(DelayMs);
-        LoadReferences(Own, [.. Web, .. Export, .. isNode ? Simulator : []], []);
+        if (ProcessDescriptors.Max is null or >= DescriptorLimitMin)
+        {
+            LoadReferences(Own, [.. Web, .. Export, .. isNode ? Simulator : []], []);
+        }
     }
 
     private static void LoadReferences(Assembly assembly, string[] skipped, HashSet<string> seen)

@@ -216,9 +216,9 @@ public sealed class ProblemTests
         await using var broker = await BrokerProcess.Start();
         using var http = new NodeHttp(broker.HttpUrl);
         await http.Get("/metrics");
-        var lower = CommandLine.Of("prlimit", $"--pid={broker.ProcessId}", "--nofile=400");
+        var lower = CommandLine.Of("prlimit", $"--pid={broker.ProcessId}", "--nofile=600");
         (await ClientProgram.Run(lower)).Succeeded();
-        var crowd = Enumerable.Range(0, 400).Select(_ => new TcpClient(broker.Host, broker.Port)).ToList();
+        var crowd = Enumerable.Range(0, 600).Select(_ => new TcpClient(broker.Host, broker.Port)).ToList();
 
         await Shows(broker, path => http.Get(path), "no-descriptors", "LimitNOFILE");
 

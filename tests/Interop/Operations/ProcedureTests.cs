@@ -34,7 +34,7 @@ public sealed class ProcedureTests
             "bash",
             [
                 Path.Combine(Clients.TestFolder, "Operations", "procedures.sh"), folder.Path,
-                new LoopbackNetwork().AddressOf(1), TestbedProgram.Assembly, .. arguments,
+                new LoopbackNetwork().AddressOf(1), TestbedProgram.Location, .. arguments,
             ]));
         Assert.True(await script.Ends(Limit), script.ErrorText);
         return script.Result().Succeeded().Lines.Where(static it => it.StartsWith("ok "))

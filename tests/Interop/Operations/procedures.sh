@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# procedures.sh FOLDER HOST TESTBED.dll maintain | separate | mirror KAFKA: runs the procedures as their docs page shows.
+# procedures.sh FOLDER HOST TESTBED maintain | separate | mirror KAFKA: runs the procedures as their docs page shows.
 set -euo pipefail
 procedures=$(cd "$(dirname "$0")/../../../runner/Deploy/procedures" && pwd)
 cd "$1"
 host=$2
-printf '#!/bin/sh\nexec dotnet "%s" "$@"\n' "$3" >testbed
+[[ $3 == *.dll ]] && runtime=dotnet || runtime=
+printf '#!/bin/sh\nexec %s "%s" "$@"\n' "$runtime" "$3" >testbed
 chmod +x testbed
 
 export TESTBED=$PWD/testbed WAIT_SECONDS=120 BOOTSTRAP_SERVER=$host:19091,$host:19092,$host:19093,$host:19094

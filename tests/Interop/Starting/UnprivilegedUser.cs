@@ -43,7 +43,7 @@ internal static class UnprivilegedUser
         {
             return null;
         }
-        var trial = AsNobody(CommandLine.Of("dotnet", TestbedProgram.Assembly, "--help"));
+        var trial = AsNobody(TestbedProgram.Run("--help"));
         try
         {
             using var process = Process.Start(new ProcessStartInfo(trial.Program, trial.Arguments)
@@ -55,7 +55,7 @@ internal static class UnprivilegedUser
             })!;
             process.StandardOutput.ReadToEnd();
             process.WaitForExit();
-            return process.ExitCode == 0 ? null : $"user {Nobody} may not run {TestbedProgram.Assembly}";
+            return process.ExitCode == 0 ? null : $"user {Nobody} may not run {TestbedProgram.Location}";
         }
         catch (Win32Exception)
         {

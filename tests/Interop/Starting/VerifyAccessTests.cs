@@ -36,5 +36,5 @@ public sealed class VerifyAccessTests
     }
 
     private static Task<ClientRun> Run(string word, string path) => ClientProgram.Run(
-        UnprivilegedUser.Command(CommandLine.Of("dotnet", TestbedProgram.Assembly, "log", word, path)));
+        UnprivilegedUser.Command(TestbedProgram.Run("log", word, path)));
 }

@@ -11,8 +11,7 @@ internal static class LogVerification
     /// </summary>
     public static async Task<string> Passes(string directory, int partitionsMin)
     {
-        var run = await ClientProgram.Run(
-            CommandLine.Of("dotnet", TestbedProgram.Assembly, "log", "verify", directory));
+        var run = await ClientProgram.Run(TestbedProgram.Run("log", "verify", directory));
         if (run.ExitCode != 0)
         {
             throw run.Failure("found a problem");

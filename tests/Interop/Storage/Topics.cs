@@ -16,7 +16,6 @@ internal static class Topics
     {
         string[] arguments =
         [
-            TestbedProgram.Assembly,
             "topics",
             "--bootstrap-server",
             broker.Bootstrap,
@@ -27,6 +26,6 @@ internal static class Topics
             partitionCount.ToString(CultureInfo.InvariantCulture),
             .. settings.SelectMany(static one => new[] { "--config", one }),
         ];
-        (await ClientProgram.Run(CommandLine.Of("dotnet", arguments))).Succeeded(broker);
+        (await ClientProgram.Run(TestbedProgram.Run(arguments))).Succeeded(broker);
     }
 }

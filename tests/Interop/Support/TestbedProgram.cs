@@ -6,26 +6,26 @@ using Testbed.Tests.Shared;
 
 namespace Testbed.Tests.Interop;
 
-/// <summary>The built `testbed`: beside the tests, or where the runner was built.</summary>
+/// <summary>The `testbed` under test: the file in TESTED_PROGRAM, or else the ordinary build.</summary>
 internal static class TestbedProgram
 {
     public const string AnyPort = "listeners=PLAINTEXT://127.0.0.1:0";
 
-    public static string Assembly { get; } = Environment.GetEnvironmentVariable("TESTED_PROGRAM") ?? Find();
+    /// <summary>A `testbed.dll`, or an installed program.</summary>
+    public static string Location { get; } = Environment.GetEnvironmentVariable("TESTED_PROGRAM") ?? Find();
 
     /// <summary>`testbed start` with these settings, each as name=value. HTTP gets a free port.</summary>
-    public static CommandLine Start(IEnumerable<string> settings) =>
-        CommandLine.Of(
-            "dotnet",
-            [
-                Assembly, "start",
-                .. settings.Prepend("http.listener=http://127.0.0.1:0")
-                    .SelectMany(static one => new[] { "--override", one }),
-            ]);
+    public static CommandLine Start(IEnumerable<string> settings) => Run(
+    [
+        "start",
+        .. settings.Prepend("http.listener=http://127.0.0.1:0")
+            .SelectMany(static one => new[] { "--override", one }),
+    ]);
 
     /// <summary>Any other command.</summary>
-    public static CommandLine Run(params string[] arguments) =>
-        CommandLine.Of("dotnet", [Assembly, .. arguments]);
+    public static CommandLine Run(params string[] arguments) => Path.GetExtension(Location) == ".dll"
+        ? CommandLine.Of("dotnet", [Location, .. arguments])
+        : CommandLine.Of(Location, arguments);
 
     private static string Find()
     {

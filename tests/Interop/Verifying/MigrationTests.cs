@@ -25,7 +25,7 @@ public sealed class MigrationTests
             "bash",
             [
                 Path.Combine(Clients.TestFolder, "Verifying", "migration.sh"), folder.Path,
-                new LoopbackNetwork().AddressOf(1), TestbedProgram.Assembly,
+                new LoopbackNetwork().AddressOf(1), TestbedProgram.Location,
                 Environment.GetEnvironmentVariable("KAFKA_HOME")!, quorum,
             ]));
         Assert.True(await script.Ends(TimeSpan.FromMinutes(30)), script.ErrorText);

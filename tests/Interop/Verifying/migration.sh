@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# migration.sh FOLDER HOST TESTBED.dll KAFKA_HOME static|dynamic: replaces a secured Kafka cluster under load, and goes back.
+# migration.sh FOLDER HOST TESTBED KAFKA_HOME static|dynamic: replaces a secured Kafka cluster under load, and goes back.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 procedures=$here/../../../runner/Deploy/procedures
 cd "$1"
 host=$2
 cluster=q1Sh-9_ISia_zwGINzRvyQ
-printf '#!/bin/sh\nexec dotnet "%s" "$@"\n' "$3" >testbed
+[[ $3 == *.dll ]] && runtime=dotnet || runtime=
+printf '#!/bin/sh\nexec %s "%s" "$@"\n' "$runtime" "$3" >testbed
 printf '#!/bin/sh\nexec java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dlog4j2.level=WARN -cp "%s/libs/*" "$@"\n' "$4" >java
 chmod +x testbed java
 
