@@ -17,10 +17,11 @@ namespace Testbed.Tests.Benchmarks;
 /// </summary>
 /// <param name="cluster">A client of the cluster.</param>
 /// <param name="brokers">The processes of the brokers 1, 2 and so on.</param>
-internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers)
+/// <param name="report">Receives the results.</param>
+internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers, FigureSink report)
 {
     private const int PatienceMs = 120_000;
-    private const int LoadMs = 4_000;
+    private const int LoadMs = 1_500;
     private const int CompareMs = 20_000;
     private const int TurnRequests = 50;
     private const int IdleMs = 20_000;
@@ -33,19 +34,40 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
 
     public static Task Run(string what, NetworkAddress bootstrap, Process[] brokers) => OnShard(connect =>
     {
-        var measurement = new BrokerMeasurement(connect(bootstrap), brokers);
+        var measurement = new BrokerMeasurement(connect(bootstrap), brokers, Print);
         return what == "requests" ? measurement.Requests()
             : what == "idle" ? measurement.Idle()
-            : measurement.Failover();
+            : PrintFailover();
+
+        async EngineTask PrintFailover()
+        {
+            var (killed, pauseMs) = await measurement.Failover();
+            Print($"Pause after the kill of broker {killed}", $"{pauseMs} ms");
+        }
     });
+
+    public static void Print(string name, string value) => Console.WriteLine($"{name}: {value}");
+
+    /// <summary>Creates topics, and waits until the last one's last partitions take writes.</summary>
+    public static async EngineTask Create(ClusterClient cluster, NewTopic[] topics)
+    {
+        var created = await new Admin(cluster).CreateTopics(topics, PatienceMs);
+        Invariant.Assert(created.IsOk && created.Value.All(static it => it.Error == ErrorCode.None));
+        var producer = new Producer(cluster, new ProducerOptions { LingerMs = 0 });
+        foreach (var index in Enumerable.Range(0, topics[^1].PartitionCount).TakeLast(3))
+        {
+            var record = new ProducerRecord(topics[^1].Name, new byte[1], new byte[1]) { Partition = index };
+            Invariant.Assert((await producer.Send(record)).IsStored);
+        }
+    }
 
     /// <summary>
     /// Sends the same requests to two nodes, which take turns so often that noise hits both alike. The first
     /// round of each load only warms up.
     /// </summary>
     public static Task Compare(NetworkAddress[] addresses, Process[] nodes) => OnShard(connect =>
-        new BrokerMeasurement(connect(addresses[0]), [nodes[0]])
-            .CompareWith(new BrokerMeasurement(connect(addresses[1]), [nodes[1]])));
+        new BrokerMeasurement(connect(addresses[0]), [nodes[0]], Print)
+            .CompareWith(new BrokerMeasurement(connect(addresses[1]), [nodes[1]], Print)));
 
     /// <param name="measure">Gets a function that creates the client of a cluster.</param>
     public static async Task OnShard(Func<Func<NetworkAddress, ClusterClient>, EngineTask> measure)
@@ -112,7 +134,7 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
         {
             var record =
                 new ProducerRecord(_partition.Topic, null, new byte[kiB * RecordBytes]) { Partition = 0 };
-            return ($"produce {kiB} KiB", Send);
+            return ($"a Produce of {kiB} KiB", Send);
 
             async EngineTask<int> Send() => (await producer.Send(record)).IsStored ? kiB * RecordBytes : 0;
         }
@@ -122,7 +144,7 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
             var part = new FetchRequestPartition { PartitionMaxBytes = kiB * 1024 };
             var request =
                 new FetchRequest { Topics = [new() { Topic = _partition.Topic, Partitions = [part] }] };
-            return ($"fetch {kiB} KiB", Send);
+            return ($"a Fetch of {kiB:N0} KiB", Send);
 
             async EngineTask<int> Send()
             {
@@ -133,16 +155,23 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
         }
     }
 
-    /// <summary>
-    /// One request at a time on one connection. The first round of each load only warms up.
-    /// </summary>
-    private async EngineTask Requests()
+    /// <summary>Repeats a small write with acks=all, before and after idle partitions are added.</summary>
+    public async EngineTask ReplicatedWrites()
+    {
+        var write = (await Loads())[0].Request;
+        await Load("a replicated write", write);
+        await Create(cluster, [.. Enumerable.Range(0, 4).Select(it => new NewTopic($"idle-{it}", 1_000, 3))]);
+        await Load("a replicated write beside 4,000 idle partitions", write);
+    }
+
+    /// <summary>Sends one request at a time on one connection.</summary>
+    public async EngineTask Requests()
     {
         foreach (var (name, request) in await Loads())
         {
             await Load(name, request);
         }
-        await Load("new connection", async () =>
+        await Load("a new connection", async () =>
         {
             var connection = new BrokerConnection(
                 cluster.Shard, cluster.Options.Bootstrap[0], cluster.Options.Connections);
@@ -154,27 +183,20 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
 
     private async EngineTask Load(string name, Func<EngineTask<int>> request)
     {
-        for (var round = 0; round < 2; round++)
+        var cost = new WarmCost(brokers);
+        while (cost.BeginRound())
         {
-            var (usedMs, end) = (ProcessorMs, cluster.Shard.Now.PlusMs(LoadMs));
-            var (count, bytes) = (0, 0L);
+            var (count, end) = (0, cluster.Shard.Now.PlusMs(LoadMs));
             for (; cluster.Shard.Now < end; count++)
             {
-                var moved = await request();
-                Invariant.Assert(moved > 0);
-                bytes += moved;
+                Invariant.Assert(await request() > 0);
             }
-            if (round == 1)
-            {
-                var eachUs = (ProcessorMs - usedMs) * 1_000 / count;
-                Console.WriteLine(
-                    $"{name}: {eachUs:F0} us of processor time each, {count * 1_000 / LoadMs} a second, "
-                        + $"{bytes / 1_000 / LoadMs} MB/s");
-            }
+            cost.EndRound(count);
         }
+        report($"Processor time for {name}", $"{cost.Us:N0} µs{cost.Remark}");
     }
 
-    private async EngineTask Idle()
+    public async EngineTask Idle()
     {
         await CreateTopic(IdlePartitions);
         await cluster.Shard.Delay(IdleMs);
@@ -182,13 +204,13 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
         await cluster.Shard.Delay(IdleMs);
         var percent = (ProcessorMs - usedMs) * 100 / IdleMs / brokers.Length;
         Array.ForEach(brokers, static broker => broker.Refresh());
-        var memory = string.Join(", ", brokers.Select(static broker => broker.WorkingSet64 / 1_000_000));
-        Console.WriteLine(
-            $"{IdlePartitions} idle partitions: {percent:F2} % of a core per node; {memory} MB");
+        var megabytes = brokers.Average(static broker => broker.WorkingSet64 / 1e6);
+        report("Memory of a node with 1,000 idle partitions", $"{megabytes:N0} MB");
+        report("Load of that node", $"{percent:F1} % of a core");
     }
 
     /// <summary>Kills the partition's leader, and measures the time to the next acknowledgement.</summary>
-    private async EngineTask Failover()
+    public async EngineTask<(int Killed, long PauseMs)> Failover()
     {
         await CreateTopic(1);
         var producer = new Producer(cluster, new ProducerOptions { LingerMs = 0 });
@@ -199,14 +221,9 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
         brokers[leader.Value - 1].WaitForExit(10);
         var watch = Stopwatch.StartNew();
         Invariant.Assert((await producer.Send(record)).IsStored);
-        Console.WriteLine(
-            $"killed broker {leader}; next acknowledgement after {watch.ElapsedMilliseconds} ms");
+        return (leader.Value, watch.ElapsedMilliseconds);
     }
 
-    private async EngineTask CreateTopic(int partitions)
-    {
-        var topic = new NewTopic(_partition.Topic, partitions, (short)brokers.Length);
-        var created = await new Admin(cluster).CreateTopics([topic], PatienceMs);
-        Invariant.Assert(created is { IsOk: true, Value: [{ Error: ErrorCode.None }] });
-    }
+    private EngineTask CreateTopic(int partitions) =>
+        Create(cluster, [new NewTopic(_partition.Topic, partitions, (short)brokers.Length)]);
 }

@@ -7,27 +7,48 @@ using Testbed.Foundation;
 
 namespace Testbed.Tests.Benchmarks;
 
-/// <summary>
-/// `dotnet run -c Release --project tests/Benchmarks -- --filter '*'` runs the benchmarks.
-/// `-- log [DIR]` measures a partition's log on the disk of DIR (default: the temporary folder).
-/// `-- groups HOST:PORT [MEMBERS] [PARTITIONS]` measures how long groups take to rebalance.
-/// `-- transactions HOST:PORT [COUNT] [PRODUCERS] [PID...]` measures the latency of transactions, and the
-/// processor time of the brokers with these process ids.
-/// `-- growth PARTITIONS_PER_TOPIC BROKERS...` measures the metadata of large simulated clusters.
-/// `-- throughput HOST:PORT PID...` saturates single nodes in turn, and compares them with the first.
-/// `-- requests|idle|failover HOST:PORT PID...` measures the brokers 1, 2 and so on. `failover` kills one.
-/// `-- compare HOST:PORT PID HOST:PORT PID` compares the cost of requests on two single nodes.
-/// `-- shares HOST:PORT PID...` compares the cost of an acknowledged record on single nodes.
-/// For these five, the variable CLIENT_CONFIG may name a file with the client's security settings.
-/// </summary>
+/// <summary>Runs one of the measurements, or the benchmarks of BenchmarkDotNet.</summary>
 public static class Program
 {
+    private const string Help = """
+        Usage: dotnet run -c Release --project tests/Benchmarks -- ARGUMENTS
+
+          figures TESTBED        Measures docs/figures.md on clusters that it starts. See `figures --help`.
+          log [DIR]              Measures a partition's log on the disk of DIR, or of the temporary folder.
+          groups HOST:PORT [MEMBERS] [PARTITIONS]
+                                 Measures how long groups take to rebalance.
+          transactions HOST:PORT [COUNT] [PRODUCERS] [PID...]
+                                 Measures the latency of transactions, and the brokers' processor time.
+          growth PARTITIONS_PER_TOPIC BROKERS...
+                                 Measures the metadata of large simulated clusters.
+
+        For the next commands, the variable CLIENT_CONFIG may name a file with the client's security settings.
+
+          throughput HOST:PORT PID...
+                                 Saturates single nodes in turn, and compares them with the first.
+          requests|idle|failover HOST:PORT PID...
+                                 Measures the brokers 1, 2 and so on. `failover` kills one.
+          compare HOST:PORT PID HOST:PORT PID
+                                 Compares the cost of requests on two single nodes.
+          shares HOST:PORT PID...
+                                 Compares the cost of an acknowledged record on single nodes.
+
+        All other arguments go to BenchmarkDotNet. For example, --filter '*' runs all its benchmarks.
+
+        """;
+
     private const string LogWord = "log";
     private const string GroupsWord = "groups";
     private const string TransactionsWord = "transactions";
 
     public static async Task Main(string[] args)
     {
+        FigureSink print = BrokerMeasurement.Print;
+        if (args is ["figures", ..])
+        {
+            System.Environment.ExitCode = await new FiguresCommand().Run(args);
+            return;
+        }
         if (args is [LogWord, ..])
         {
             await LogMeasurement.Run(args.Length > 1 ? args[1] : System.IO.Path.GetTempPath());
@@ -35,14 +56,15 @@ public static class Program
         }
         if (args is [GroupsWord, var bootstrap, ..])
         {
-            await GroupMeasurement.Run(Address(bootstrap), Number(args, 2, 100), Number(args, 3, 1_000));
+            await GroupMeasurement.Run(
+                Address(bootstrap), Number(args, 2, 100), Number(args, 3, 1_000), print);
             return;
         }
         if (args is [TransactionsWord, var broker, ..])
         {
             var brokers = Processes([.. args.Skip(4)]);
             await TransactionMeasurement.Run(
-                Address(broker), Number(args, 2, 1_000), Number(args, 3, 1), brokers);
+                Address(broker), Number(args, 2, 1_000), Number(args, 3, 1), brokers, print);
             return;
         }
         if (args is [("requests" or "idle" or "failover") and var what, var address, _, ..])
@@ -68,8 +90,15 @@ public static class Program
         }
         if (args is ["shares", _, _, ..] && args.Length % 2 == 1)
         {
-            await ShareMeasurement.Run(Nodes(args[1..]));
+            foreach (var (at, node) in Nodes(args[1..]))
+            {
+                await ShareMeasurement.Run(at, node, (name, value) => print($"{at}: {name}", value));
+            }
             return;
+        }
+        if (args is ["--help" or "-h"])
+        {
+            System.Console.WriteLine(Help);
         }
         BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(args);
     }

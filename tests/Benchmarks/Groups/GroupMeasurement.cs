@@ -34,17 +34,17 @@ internal sealed class GroupMeasurement : IAsyncDisposable
         _host.Start(static _ => { });
     }
 
-    public static async Task Run(NetworkAddress address, int members, int partitions)
+    public static async Task Run(NetworkAddress address, int members, int partitions, FigureSink report)
     {
-        Console.WriteLine($"{members} members, {partitions} partitions; until all are shared out, in ms");
-        Console.WriteLine($"{"protocol",-10}{"all come",10}{"one comes",10}{"one leaves",11}");
         foreach (var protocol in Enum.GetValues<GroupProtocol>())
         {
             await using var measurement = new GroupMeasurement(address, protocol, partitions);
             var allMs = await measurement.Begin(members - 1);
             var moreMs = await measurement.Settle(() => measurement.Join());
             var lessMs = await measurement.Settle(() => _ = measurement.Leave());
-            Console.WriteLine($"{protocol,-10}{allMs,10}{moreMs,10}{lessMs,11}");
+            report(
+                $"{protocol} protocol: all join / one joins / one leaves",
+                $"{allMs / 1e3:F1} / {moreMs / 1e3:F1} / {lessMs / 1e3:F1} s");
         }
     }
 

@@ -11,12 +11,11 @@ namespace Testbed.Tests.Benchmarks;
 
 /// <summary>
 /// Measures a node's processor time per acknowledged record. In each round, a new share group of five members
-/// accepts all records of two partitions. The nodes take turns, and the first rounds warm them up. Set
-/// group.share.assignment.interval.ms=0; otherwise the first member works alone for five seconds.
+/// accepts all records of two partitions. Set group.share.assignment.interval.ms=0; otherwise the first
+/// member works alone for five seconds.
 /// </summary>
-internal sealed class ShareMeasurement(Func<ClusterClient> connect, Process node) : IProduceListener
+internal sealed class ShareMeasurement(Func<ClusterClient> connect) : IProduceListener
 {
-    private const int RoundCount = 8;
     private const int RecordCount = 3_000_000;
     private const int MemberCount = 5;
     private const int PatienceMs = 120_000;
@@ -25,26 +24,18 @@ internal sealed class ShareMeasurement(Func<ClusterClient> connect, Process node
     private readonly ClusterClient _cluster = connect();
     private long _acceptedCount;
 
-    public static Task Run((NetworkAddress Address, Process Process)[] nodes) => BrokerMeasurement.OnShard(
-        async connect =>
+    public static Task Run(NetworkAddress address, Process node, FigureSink report) =>
+        BrokerMeasurement.OnShard(async connect =>
         {
-            var all =
-                nodes.Select(it => new ShareMeasurement(() => connect(it.Address), it.Process)).ToList();
-            foreach (var one in all)
+            var (measurement, cost) = (new ShareMeasurement(() => connect(address)), new WarmCost([node]));
+            await measurement.Fill();
+            for (var round = 1; cost.BeginRound(); round++)
             {
-                await one.Fill();
+                cost.EndRound(await measurement.Drain(round));
             }
-            for (var round = 1; round <= RoundCount; round++)
-            {
-                foreach (var (one, (address, _)) in all.Zip(nodes))
-                {
-                    Console.WriteLine($"round {round}, {address}: {await one.Drain(round):F0} ns per record");
-                }
-            }
-            foreach (var one in all)
-            {
-                Invariant.Assert((await new Admin(one._cluster).DeleteTopics([one._topic], PatienceMs)).IsOk);
-            }
+            report("Processor time for a record of a share group", $"{cost.Us * 1e3:N0} ns{cost.Remark}");
+            var deleted = await new Admin(connect(address)).DeleteTopics([measurement._topic], PatienceMs);
+            Invariant.Assert(deleted.IsOk);
         });
 
     public void OnProduced(long token, in ProduceResult result) =>
@@ -66,7 +57,7 @@ internal sealed class ShareMeasurement(Func<ClusterClient> connect, Process node
         await producer.Flush(Instant.Never);
     }
 
-    private async EngineTask<double> Drain(int round)
+    private async EngineTask<long> Drain(int round)
     {
         var group = $"{_topic}-{round}";
         var starts = new SortedDictionary<TopicPartition, Offset>
@@ -77,12 +68,11 @@ internal sealed class ShareMeasurement(Func<ClusterClient> connect, Process node
         var altered = await new Admin(_cluster).ShareGroups.AlterOffsets(group, starts, PatienceMs);
         Invariant.Assert(altered.IsOk);
         _acceptedCount = 0;
-        var before = node.TotalProcessorTime;
         foreach (var member in Enumerable.Range(0, MemberCount).Select(_ => Consume(group)).ToList())
         {
             await member;
         }
-        return (node.TotalProcessorTime - before).TotalNanoseconds / _acceptedCount;
+        return _acceptedCount;
     }
 
     private async EngineTask Consume(string group)

@@ -27,10 +27,12 @@ internal sealed class TransactionMeasurement(ShardHost host, NetworkAddress boot
     private readonly List<double> _latenciesMs = [];    // the shard's, until all producers have finished
 
     /// <param name="bootstrap">A broker. Its default.replication.factor applies to the topic.</param>
-    /// <param name="count">The number of transactions per producer.</param>
+    /// <param name="count">The number of transactions per producer and round.</param>
     /// <param name="producerCount">The number of concurrent producers.</param>
     /// <param name="brokers">The local processes whose processor time is summed, if any.</param>
-    public static async Task Run(NetworkAddress bootstrap, int count, int producerCount, Process[] brokers)
+    /// <param name="report">Receives the results.</param>
+    public static async Task Run(
+        NetworkAddress bootstrap, int count, int producerCount, Process[] brokers, FigureSink report)
     {
         var host = new ShardHost(new ShardOptions { Id = new ShardId(new NodeId(0), 0) });
         host.Start(static _ => { });
@@ -42,21 +44,25 @@ internal sealed class TransactionMeasurement(ShardHost host, NetworkAddress boot
             await measurement.OnShard(async () => producers.Add(await measurement.Start($"{Topic}-{index}")));
         }
 
-        var usedBeforeMs = ProcessorMs(brokers);
-        await Task.WhenAll(producers.Select(
-            (producer, index) => measurement.OnShard(() => measurement.Repeat(producer, index, count))));
-        var usedMs = ProcessorMs(brokers) - usedBeforeMs;
+        var cost = new WarmCost(brokers);
+        for (var round = 0; cost.BeginRound() && (round == 0 || brokers.Length > 0); round++)
+        {
+            measurement._latenciesMs.Clear();
+            await Task.WhenAll(producers.Select(
+                (producer, index) => measurement.OnShard(() => measurement.Repeat(producer, index, count))));
+            cost.EndRound(count * producerCount);
+        }
         host.Stop();
         await host.Completion;
 
+        var name = $"a transaction, {producerCount} at a time";
         var sorted = measurement._latenciesMs.Order().ToList();
-        Console.WriteLine(
-            $"{sorted.Count} transactions; begin to commit in ms: median {sorted[sorted.Count / 2]:F2}, "
-                + $"99th percentile {sorted[sorted.Count * 99 / 100]:F2}, maximum {sorted[^1]:F2}");
+        report(
+            $"Latency of {name}: median / 99th percentile",
+            $"{sorted[sorted.Count / 2]:F1} / {sorted[sorted.Count * 99 / 100]:F1} ms");
         if (brokers.Length > 0)
         {
-            Console.WriteLine(
-                $"processor time of the brokers: {usedMs / sorted.Count:F3} ms per transaction");
+            report($"Processor time for {name}", $"{cost.Us / 1e3:F1} ms{cost.Remark}");
         }
     }
 
@@ -64,9 +70,6 @@ internal sealed class TransactionMeasurement(ShardHost host, NetworkAddress boot
     public void OnProduced(long token, in ProduceResult result)
     {
     }
-
-    private static double ProcessorMs(Process[] brokers) =>
-        brokers.Sum(static broker => broker.TotalProcessorTime.TotalMilliseconds);
 
     private static void Require(TransactionalResult result)
     {

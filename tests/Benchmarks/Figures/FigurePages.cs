@@ -1,0 +1,47 @@
+using System;
+using System.IO;
+using System.Linq;
+using Testbed.Tests.Shared;
+
+namespace Testbed.Tests.Benchmarks;
+
+/// <summary>Receives one result. The name is the first cell of its row in the page of figures.</summary>
+internal delegate void FigureSink(string name, string value);
+
+/// <summary>Writes figures into the tables of docs/figures.md, and into equal rows of the README.</summary>
+internal static class FigurePages
+{
+    public static void Write(string row, string column, string value)
+    {
+        if (!TryWrite("docs/figures.md", row, column, value))
+        {
+            Console.Error.WriteLine($"docs/figures.md has no row '{row}' with a column '{column}'; add it.");
+        }
+        _ = TryWrite("README.md", row, column, value);
+    }
+
+    private static bool TryWrite(string page, string row, string column, string value)
+    {
+        var path = Path.Join(RepositoryFolder.Root, page);
+        var (lines, at) = (File.ReadAllLines(path), -1);
+        for (var i = 1; i < lines.Length; i++)
+        {
+            var cells = CellsOf(lines[i]);
+            if (cells is ["---", ..])
+            {
+                at = Array.IndexOf(CellsOf(lines[i - 1]), column);
+            }
+            else if (at > 0 && cells.Length > at && cells[0] == row)
+            {
+                cells[at] = value;
+                lines[i] = $"| {string.Join(" | ", cells)} |";
+                File.WriteAllLines(path, lines);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static string[] CellsOf(string line) =>
+        [.. line.Split('|', StringSplitOptions.TrimEntries).Skip(1).SkipLast(1)];
+}
