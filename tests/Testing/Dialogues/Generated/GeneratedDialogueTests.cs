@@ -16,11 +16,37 @@ public sealed class GeneratedDialogueTests
     private const int FixedSeeds = 20;
 
     [Fact]
-    public Task Scripts_give_the_same_results_with_both_libraries() => Compare(firstSeed: 1, FixedSeeds);
+    public async Task Scripts_give_the_recorded_results_of_the_real_library()
+    {
+        var runs = await Task.WhenAll(Seeds(1, FixedSeeds).Select(static async one => (
+            Name: one,
+            Line: $"{one.Kind} {one.Seed} {await RecordedRuns.HashOf(Scripts.Of(one.Kind, one.Seed))}")));
+        var changed = runs.ExceptBy(RecordedRuns.Read(), run => run.Line).Select(run => run.Name).ToList();
+        if (changed.Count > 0)
+        {
+            await Compare(changed);
+            Assert.True(
+                RecordedRuns.MayRewrite,
+                $"The real library confirms new results of {string.Join(", ", changed)}. "
+                    + "To record them, run this test with TESTBED_REWRITE=1.");
+            RecordedRuns.Write(runs.Select(static run => run.Line));
+        }
+    }
 
     [LongTheory]
+    [InlineData(1, FixedSeeds)]
     [InlineData(1_000, 50)]
-    public Task Further_scripts_give_the_same_results(int firstSeed, int count) => Compare(firstSeed, count);
+    public Task Scripts_give_the_same_results_with_both_libraries(int firstSeed, int count) =>
+        Compare(Seeds(firstSeed, count));
+
+    [Fact]
+    public async Task Another_result_has_another_hash()
+    {
+        static Task<string> HashWith(int result) =>
+            RecordedRuns.HashOf(new(typeof(IClient), [], [new("a call", _ => result)]));
+
+        Assert.NotEqual(await HashWith(1), await HashWith(2));
+    }
 
     [Theory]
     [InlineData(typeof(IConsumer<string, string>))]
@@ -59,9 +85,9 @@ public sealed class GeneratedDialogueTests
         Scripts.Kinds.Keys.SelectMany(
             _ => Enumerable.Range(first, count), static (kind, seed) => (kind, seed));
 
-    private static async Task Compare(int firstSeed, int count)
+    private static async Task Compare(IEnumerable<(string Kind, int Seed)> seeds)
     {
-        var results = await Task.WhenAll(Seeds(firstSeed, count).Select(static async one => (
+        var results = await Task.WhenAll(seeds.Select(static async one => (
             Name: one,
             Found: await ScriptComparison.Compare(
                 Scripts.Of(one.Kind, one.Seed), ScriptComparison.RealPausesMs))));

@@ -84,13 +84,9 @@ internal sealed class Scene
     public object? Call(MethodInfo member, object?[] arguments)
     {
         // librdkafka would take a change of the assignment as the answer to a rebalance that waits.
-        if (member.Name.EndsWith("ssign") && _script.Calls("Subscribe"))
+        if (member.Name.EndsWith("ssign") && !TryFinishRebalance())
         {
-            Note("before", Consumed(Outcome(() => ((IConsumer<string, string>)_client!).Consume(Pause))));
-            if (IsStuck)
-            {
-                return null;
-            }
+            return null;
         }
 
         // librdkafka's Close may commit the offset of a fetched transaction marker, past unread records.
@@ -157,6 +153,11 @@ internal sealed class Scene
     /// </summary>
     public void ToggleRival()
     {
+        // The first fetch of a waiting assignment would race with the heartbeat that revokes it.
+        if (!TryFinishRebalance())
+        {
+            return;
+        }
         if (_rival is not null)
         {
             _rival.Close();
@@ -180,6 +181,15 @@ internal sealed class Scene
         {
             return error;
         }
+    }
+
+    private bool TryFinishRebalance()
+    {
+        if (_script.Calls("Subscribe"))
+        {
+            Note("before", Consumed(Outcome(() => ((IConsumer<string, string>)_client!).Consume(Pause))));
+        }
+        return !IsStuck;
     }
 
     private void Settle()

@@ -18,12 +18,7 @@ internal static class ScriptComparison
     /// <summary>Returns the first difference of the real run that came furthest, or null.</summary>
     public static async Task<ScriptDifference?> Compare(Script script, int[] pausesMs)
     {
-        var ours = await DialogueRuns.Simulated(talk => script.Play(talk, SimulatedPauseMs).ToList());
-        if (script.Steps.Zip(ours).FirstOrDefault(NeverEnds).First is { } endless)
-        {
-            return await Compare(
-                script with { Steps = [.. script.Steps.Where(step => step != endless)] }, pausesMs);
-        }
+        (script, var ours) = await Simulate(script);
         List<string> furthest = [];
         foreach (var pauseMs in pausesMs)
         {
@@ -37,6 +32,15 @@ internal static class ScriptComparison
         }
         var cut = script with { Steps = [.. script.Steps.Take(furthest.Count)] };
         return new(cut, furthest, ours[furthest.Count - 1]);
+    }
+
+    /// <summary>Returns the script without calls that never end, and its simulated results.</summary>
+    public static async Task<(Script Script, List<string> Results)> Simulate(Script script)
+    {
+        var results = await DialogueRuns.Simulated(talk => script.Play(talk, SimulatedPauseMs).ToList());
+        return script.Steps.Zip(results).FirstOrDefault(NeverEnds).First is { } endless
+            ? await Simulate(script with { Steps = [.. script.Steps.Where(step => step != endless)] })
+            : (script, results);
     }
 
     /// <summary>
