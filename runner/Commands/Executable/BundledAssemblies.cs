@@ -17,8 +17,8 @@ internal static class BundledAssemblies
     /// <summary>Short commands end before this time, and a broker's start is not slowed down.</summary>
     private const int DelayMs = 500;
 
-    /// <summary>Below this limit, the assemblies would take the descriptors that a node needs.</summary>
-    private const int DescriptorLimitMin = 512;
+    /// <summary>Early loading leaves this many file descriptors to the node and its web server.</summary>
+    private const int SpareDescriptors = 320;
 
     // Most nodes need neither, and together they take 200 file descriptors.
     private static readonly string[] Web =
@@ -67,13 +67,20 @@ internal static class BundledAssemblies
     private static void Load(bool isNode)
     {
         Thread.Sleep(DelayMs);
-        if (ProcessDescriptors.Max is null or >= DescriptorLimitMin)
+        LoadReferences(Own, [.. Web, .. Export, .. isNode ? Simulator : []], [], WaitForDescriptors);
+    }
+
+    /// <summary>An assembly keeps its descriptors for ever, so it must not take the node's reserve.</summary>
+    private static void WaitForDescriptors()
+    {
+        while (!ProcessDescriptors.AreFree(SpareDescriptors))
         {
-            LoadReferences(Own, [.. Web, .. Export, .. isNode ? Simulator : []], []);
+            Thread.Sleep(DelayMs);
         }
     }
 
-    private static void LoadReferences(Assembly assembly, string[] skipped, HashSet<string> seen)
+    private static void LoadReferences(
+        Assembly assembly, string[] skipped, HashSet<string> seen, Action? beforeEach = null)
     {
         // This assembly refers to all of ASP.NET Core. Building a server loads the needed parts.
         var wanted =
@@ -85,7 +92,8 @@ internal static class BundledAssemblies
             {
                 if (seen.Add(name.Name!))
                 {
-                    LoadReferences(Assembly.Load(name), skipped, seen);
+                    beforeEach?.Invoke();
+                    LoadReferences(Assembly.Load(name), skipped, seen, beforeEach);
                 }
             }
             catch (Exception failure) when (failure is IOException or BadImageFormatException)

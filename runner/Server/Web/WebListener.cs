@@ -20,6 +20,9 @@ internal sealed class WebListener : IAsyncDisposable
     private const int DescriptorsToRefuse = 24;
     private const int RetryMs = 250;
 
+    /// <summary>How long a refused client may take to send its request.</summary>
+    private const int RequestWaitMs = 10_000;
+
     private readonly Socket _socket;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _serving;
@@ -114,10 +117,9 @@ internal sealed class WebListener : IAsyncDisposable
         try
         {
             using var client = _socket.Accept();
-            client.ReceiveTimeout = RetryMs;
 
             // Closing with an unread request would reset the connection.
-            if (text is not null && client.Receive(new byte[16 * 1024]) > 0)
+            if (text is not null && WaitForRequest(client) && client.Receive(new byte[16 * 1024]) > 0)
             {
                 client.Send(Encoding.UTF8.GetBytes(
                     $"HTTP/1.0 503 Service Unavailable\r\nContent-Type: text/plain\r\n\r\n{text}\n"));
@@ -125,7 +127,22 @@ internal sealed class WebListener : IAsyncDisposable
         }
         catch (SocketException)
         {
-            // The client has gone or is silent.
+            // The client has gone.
         }
+    }
+
+    /// <summary>Gives up early if the node stops, or if a silent client would hold up the next one.</summary>
+    private bool WaitForRequest(Socket client)
+    {
+        var slice = TimeSpan.FromMilliseconds(RetryMs);
+        for (var ms = 0; !client.Poll(slice, SelectMode.SelectRead); ms += RetryMs)
+        {
+            if (ms >= RequestWaitMs || _stop.IsCancellationRequested
+                || _socket.Poll(0, SelectMode.SelectRead))
+            {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -206,6 +206,7 @@ public sealed class ProblemTests
 
         Assert.Equal(503, status);
         Assert.Contains("LimitNOFILE", text);
+        Assert.StartsWith("HTTP/1.0 503", await AskSlowly(new Uri($"{broker.HttpUrl}")));
         crowd.ForEach(static one => one.Dispose());
         await Deadline.Until(() => http.Send("/health/ready", null), static it => it.Status == 200);
     }
@@ -263,6 +264,16 @@ public sealed class ProblemTests
         await File.WriteAllTextAsync(folder.PathOf("clock"), "+1h");
 
         await Shows(broker, path => http.Get(path), "clock-jump", "forward by 3600 s");
+    }
+
+    /// <summary>Sends a request a second after connecting, and returns the status line.</summary>
+    private static async Task<string?> AskSlowly(Uri url)
+    {
+        using var client = new TcpClient(url.Host, url.Port);
+        using var reader = new StreamReader(client.GetStream());
+        await Task.Delay(TimeSpan.FromSeconds(1));
+        await client.GetStream().WriteAsync("GET / HTTP/1.0\r\n\r\n"u8.ToArray());
+        return await reader.ReadLineAsync().WaitAsync(Limit);
     }
 
     private static async Task Shows(
