@@ -30,11 +30,12 @@ public sealed class ProcedureTests
     private static async Task<IEnumerable<string>> Run(params string[] arguments)
     {
         using var folder = new TemporaryFolder();
+        TestbedProgram.WriteLauncher(folder.Path);
         await using var script = ChildProcess.Start(CommandLine.Of(
             "bash",
             [
                 Path.Combine(Clients.TestFolder, "Operations", "procedures.sh"), folder.Path,
-                new LoopbackNetwork().AddressOf(1), TestbedProgram.Location, .. arguments,
+                new LoopbackNetwork().AddressOf(1), .. arguments,
             ]));
         Assert.True(await script.Ends(Limit), script.ErrorText);
         return script.Result().Succeeded().Lines.Where(static it => it.StartsWith("ok "))

@@ -1,12 +1,10 @@
 #!/usr/bin/env bash
-# procedures.sh FOLDER HOST TESTBED maintain | separate | mirror KAFKA: runs the procedures as their docs page shows.
+# procedures.sh FOLDER HOST maintain | separate | mirror KAFKA: runs the procedures as their docs page shows.
+# FOLDER/testbed starts the program under test.
 set -euo pipefail
 procedures=$(cd "$(dirname "$0")/../../../runner/Deploy/procedures" && pwd)
 cd "$1"
 host=$2
-[[ $3 == *.dll ]] && runtime=dotnet || runtime=
-printf '#!/bin/sh\nexec %s "%s" "$@"\n' "$runtime" "$3" >testbed
-chmod +x testbed
 
 export TESTBED=$PWD/testbed WAIT_SECONDS=120 BOOTSTRAP_SERVER=$host:19091,$host:19092,$host:19093,$host:19094
 export NODE_START='"$TESTBED" start --config "$1.properties" >>"$1.log" 2>&1 & echo $! >"$1.pid"'
@@ -39,7 +37,7 @@ http.listener=none
 offsets.topic.num.partitions=1
 END
 done
-if [[ $4 == separate ]]; then
+if [[ $3 == separate ]]; then
     for id in 1 2 3; do
         sed -i 's/=broker,controller/=controller/; s/PLAINTEXT:[^,]*,//' $id.properties
     done
@@ -51,7 +49,7 @@ for id in 1 2 3; do
     "$TESTBED" format --config $id.properties --cluster-id q1Sh-9_ISia_zwGINzRvyQ --initial-controllers "$voters"
     hook "$NODE_START" $id
 done
-if [[ $4 == separate ]]; then
+if [[ $3 == separate ]]; then
     tb health --wait 120
     # The loss of the leader would show at once, so a follower is the harder case.
     follower=$(tb quorum describe --replication | awk '$NF == "Follower" { id = $1 } END { print id }')
@@ -90,8 +88,8 @@ fill() {
     tb groups --reset-offsets --group g --topic t --to-latest --execute
 }
 
-if [[ $4 == mirror ]]; then
-    source=$("$5" start kafka -p 29392 -h 256M offsets.topic.num.partitions=1)
+if [[ $3 == mirror ]]; then
+    source=$("$4" start kafka -p 29392 -h 256M offsets.topic.num.partitions=1)
     cp kafka/node1.pid kafka.pid
     BOOTSTRAP_SERVER=$source fill 1
     BOOTSTRAP_SERVER=$source tb topics --create --topic big.replica --config max.message.bytes=3000000
@@ -99,7 +97,7 @@ if [[ $4 == mirror ]]; then
     tb topics --create --topic t --partitions 4
     compare() { "$procedures/compare-with-kafka.sh" "$source" "$BOOTSTRAP_SERVER"; }
     [[ $(compare || echo failed) == *'big.replica: missing'*'t: behind in partition'*failed ]]
-    printf '#!/bin/sh\nexec "%s" mirror-maker "$@"\n' "$5" >mirror-maker
+    printf '#!/bin/sh\nexec "%s" mirror-maker "$@"\n' "$4" >mirror-maker
     chmod +x mirror-maker
     MIRROR_MAKER=$PWD/mirror-maker "$procedures/mirror-from-kafka.sh" "$source" "$BOOTSTRAP_SERVER" >mirror.log 2>&1 &
     echo $! >mirror.pid

@@ -27,6 +27,18 @@ internal static class TestbedProgram
         ? CommandLine.Of("dotnet", [Location, .. arguments])
         : CommandLine.Of(Location, arguments);
 
+    /// <summary>Writes the executable FOLDER/testbed for shell scripts.</summary>
+    public static void WriteLauncher(string folder)
+    {
+        var (path, command) = (Path.Combine(folder, "testbed"), Run());
+        var words = command.Arguments.Prepend(command.Program).Select(it => $"'{it.Replace("'", @"'\''")}'");
+        File.WriteAllText(path, $"#!/bin/sh\nexec {string.Join(' ', words)} \"$@\"\n");
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(path, File.GetUnixFileMode(path) | UnixFileMode.UserExecute);
+        }
+    }
+
     private static string Find()
     {
         var output = Path.Combine(RepositoryFolder.Root, "artifacts", "bin", "Testbed.Runner");

@@ -21,12 +21,12 @@ public sealed class MigrationTests
     private static async Task Migrate(string quorum)
     {
         using var folder = new TemporaryFolder();
+        TestbedProgram.WriteLauncher(folder.Path);
         await using var script = ChildProcess.Start(CommandLine.Of(
             "bash",
             [
                 Path.Combine(Clients.TestFolder, "Verifying", "migration.sh"), folder.Path,
-                new LoopbackNetwork().AddressOf(1), TestbedProgram.Location,
-                Environment.GetEnvironmentVariable("KAFKA_HOME")!, quorum,
+                new LoopbackNetwork().AddressOf(1), Environment.GetEnvironmentVariable("KAFKA_HOME")!, quorum,
             ]));
         Assert.True(await script.Ends(TimeSpan.FromMinutes(30)), script.ErrorText);
         Assert.Equal(

@@ -1,15 +1,14 @@
 #!/usr/bin/env bash
-# migration.sh FOLDER HOST TESTBED KAFKA_HOME static|dynamic: replaces a secured Kafka cluster under load, and goes back.
+# migration.sh FOLDER HOST KAFKA_HOME static|dynamic: replaces a secured Kafka cluster under load, and goes back.
+# FOLDER/testbed starts the program under test.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 procedures=$here/../../../runner/Deploy/procedures
 cd "$1"
 host=$2
 cluster=q1Sh-9_ISia_zwGINzRvyQ
-[[ $3 == *.dll ]] && runtime=dotnet || runtime=
-printf '#!/bin/sh\nexec %s "%s" "$@"\n' "$runtime" "$3" >testbed
-printf '#!/bin/sh\nexec java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dlog4j2.level=WARN -cp "%s/libs/*" "$@"\n' "$4" >java
-chmod +x testbed java
+printf '#!/bin/sh\nexec java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dlog4j2.level=WARN -cp "%s/libs/*" "$@"\n' "$3" >java
+chmod +x java
 
 export TESTBED=$PWD/testbed WAIT_SECONDS=240 TRY_SECONDS=5 XDG_CONFIG_HOME=$PWD/config TESTBED_PROFILE=admin
 export NODE_CHECK='"$TESTBED" migrate check --config "$1.properties"'
@@ -37,7 +36,7 @@ done
 
 quorum=controller.quorum.voters=1@$host:19191,2@$host:19192,3@$host:19193
 voters=()
-if [[ $5 == dynamic ]]; then
+if [[ $4 == dynamic ]]; then
     quorum=controller.quorum.bootstrap.servers=$host:19191,$host:19192,$host:19193
     voters=(--initial-controllers "$(for id in 1 2 3; do echo "$id@$host:1919$id:AAAAAAAAAAAAAAAAAAA${id}AA"; done | paste -sd,)")
 fi
