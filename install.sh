@@ -37,7 +37,9 @@ build() {
     (
         CDPATH='' cd -- "$sources"
         # A new warning of a later SDK must not stop an installation.
-        dotnet "$@" --disable-build-servers -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
+        # No build server stays behind, unless the environment asks for the faster shared compiler.
+        dotnet "$@" -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false -nodeReuse:false \
+            -p:UseRazorBuildServer=false -p:UseSharedCompilation="${UseSharedCompilation:-false}"
     ) || fail "the build failed, see above. Nothing was installed."
 }
 
