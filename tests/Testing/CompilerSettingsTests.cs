@@ -1,4 +1,7 @@
 using System;
+using System.Diagnostics;
+using System.IO;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Testing;
@@ -11,4 +14,27 @@ public sealed class CompilerSettingsTests
     [InlineData("System.Runtime.TieredCompilation.CallCountingDelayMs", "0")]
     public void The_test_process_has_the_setting(string name, string value) =>
         Assert.Equal(value, AppContext.GetData(name));
+
+    [Fact]
+    public void A_value_in_the_projects_template_replaces_only_its_own_setting()
+    {
+        using var folder = new TemporaryFolder();
+        File.Copy(
+            Path.Join(RepositoryFolder.Root, "runner/Testing/Simulation/Testbed.Testing.Simulation.targets"),
+            folder.PathOf("Directory.Build.targets"));
+        File.WriteAllText(folder.PathOf("a.csproj"), """<Project Sdk="Microsoft.NET.Sdk" />""");
+        File.WriteAllText(
+            folder.PathOf("runtimeconfig.template.json"),
+            """{"configProperties": {"System.Runtime.TieredPGO": true}}""");
+        string[] arguments =
+            ["msbuild", folder.Path, "-p:IsTestProject=true", "-getItem:RuntimeHostConfigurationOption"];
+        ProcessStartInfo start =
+            new("dotnet", arguments) { RedirectStandardOutput = true, UseShellExecute = false };
+
+        using var build = Process.Start(start)!;
+        var options = build.StandardOutput.ReadToEnd();
+
+        Assert.Contains("CallCountThreshold", options);
+        Assert.DoesNotContain("TieredPGO", options);
+    }
 }
