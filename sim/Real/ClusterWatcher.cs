@@ -18,6 +18,7 @@ internal sealed class ClusterWatcher(World world, IRealCluster cluster, Plan pla
 
     private const int PauseMs = 400;
     private const int TimeoutMs = 2_000;
+    private const string Silence = "a response of the cluster";
 
     private List<PartitionView> _partitions = [];
 
@@ -31,6 +32,9 @@ internal sealed class ClusterWatcher(World world, IRealCluster cluster, Plan pla
     public string? Undecided => _partitions.Where(static it => it.LastStable < it.HighWatermark)
         .Select(static it => $"{it.Partition}")
         .FirstOrDefault();
+
+    /// <summary>The broker, topic or leader that the last round has missed.</summary>
+    public string Missing { get; private set; } = Silence;
 
     /// <summary>Why the cluster will never create a topic, or null.</summary>
     public string? Refusal { get; private set; }
@@ -51,15 +55,31 @@ internal sealed class ClusterWatcher(World world, IRealCluster cluster, Plan pla
             };
             var beganAt = world.Now;
             var told = await client.SendToAny<MetadataResponse>(request, new(TimeoutMs), isRepeatable: true);
-            if (told.Response is { } metadata)
-            {
-                await Look(client, metadata, beganAt);
-            }
+            Missing = (told.Response is { } it ? await Look(client, it, beganAt) : null) ?? Silence;
             await shard.Delay(PauseMs);
         }
     }
 
-    private async EngineTask Look(ClusterClient client, MetadataResponse metadata, Instant beganAt)
+    /// <summary>Names the first part of the plan's cluster that is missing, or returns null.</summary>
+    internal static string? FindMissing(Plan plan, MetadataResponse metadata, List<TopicPartition> served)
+    {
+        var brokerCount = plan.Nodes.Count(static it => it.IsBroker);
+        if (metadata.Topics.Find(static it => it.ErrorCode == ErrorCode.UnknownTopicOrPartition) is { } gone)
+        {
+            return $"the topic {gone.Name}";
+        }
+        return metadata.Brokers.Count < brokerCount
+            ? $"at least one of the {brokerCount} brokers"
+            : plan.Topics
+                .SelectMany(static topic =>
+                    Enumerable.Range(0, topic.Partitions).Select(i => new TopicPartition(topic.Name, i)))
+                .Where(it => !served.Contains(it))
+                .Select(static it => $"the leader of {it}")
+                .FirstOrDefault();
+    }
+
+    /// <summary>Returns the result of <see cref="FindMissing"/>.</summary>
+    private async EngineTask<string?> Look(ClusterClient client, MetadataResponse metadata, Instant beganAt)
     {
         var isWhole = metadata.Brokers.Count >= plan.Nodes.Count(static it => it.IsBroker);
         if (isWhole && SeenAt is null)
@@ -79,7 +99,8 @@ internal sealed class ClusterWatcher(World world, IRealCluster cluster, Plan pla
             node.View = node.Shard is null ? null : views.GetValueOrDefault(node.Id.Value, new([]));
             node.Shard?.Post(new ClosureWork(static () => { }), 0);    // the recorder looks after each step
         }
-        if (isWhole && seen.Count == plan.Topics.Sum(static it => it.Partitions))
+        var missing = FindMissing(plan, metadata, seen.ConvertAll(static it => it.Partition));
+        if (missing is null)
         {
             (_partitions, SeenAt) = (seen, beganAt);
             Lagging = metadata.Topics.SelectMany(static topic => topic.Partitions
@@ -90,6 +111,7 @@ internal sealed class ClusterWatcher(World world, IRealCluster cluster, Plan pla
         {
             await client.Refresh(client.Shard.Now.PlusMs(TimeoutMs));
         }
+        return missing;
     }
 
     private async EngineTask Create(Admin admin, MetadataResponse metadata)

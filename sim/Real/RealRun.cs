@@ -38,9 +38,9 @@ internal sealed class RealRun(World world, IRealCluster cluster, Plan plan) : IP
     /// <summary>The checks that the run skipped, and the problems that it tolerated.</summary>
     public List<string> Warnings { get; } = [];
 
-    /// <summary>Says for how long a broker or leader has been missing; null if none is.</summary>
+    /// <summary>Says for how long a broker, topic or leader has been missing; null if none is.</summary>
     public string? Outage => _watcher.SeenAt is { } at && world.Now.MsSince(at) is > OutageMinMs and var ms
-        ? $"a broker or leader has not responded for {ms / 1_000} s"
+        ? $"{_watcher.Missing} is missing; the outage began {ms / 1_000} s ago"
         : null;
 
     /// <summary>The longest time that a record may wait for its acknowledgement; null for any.</summary>
@@ -116,7 +116,7 @@ internal sealed class RealRun(World world, IRealCluster cluster, Plan plan) : IP
             Await(() => expected.Done.Contains(client.Id), () => $"client {client.Id} did not finish");
         }
         var doneAt = world.Now;
-        Await(() => _watcher.SeenAt >= doneAt, () => "a broker or a leader was still missing");
+        Await(() => _watcher.SeenAt >= doneAt, () => $"{_watcher.Missing} was still missing");
         Await(() => _watcher.Undecided is null, () => $"a transaction in {_watcher.Undecided} did not end");
         foreach (var id in expected.Consumers.Keys.ToList())
         {

@@ -158,8 +158,8 @@ internal sealed class ProducerProgram : IProduceListener
             OnProduced(_sent.Count - 1, result);
             if (!result.IsStored && !IsExcused(result))
             {
-                var got = $"{result.Status} {result.Error}";
-                FailToRespond($"a record was not stored after all faults had ended: got {got}");
+                var got = result.Error == ErrorCode.None ? $"{result.Status}" : $"{result.Error}";
+                FailToRespond($"{_topic.Plan.Name}-{i} stored no record after all faults had ended: {got}");
             }
             if (_client.Expected.IsReal)
             {

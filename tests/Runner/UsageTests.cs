@@ -9,6 +9,7 @@ public sealed class UsageTests
 {
     [Theory]
     [InlineData("topics", "exactly one of --create, --list, --describe, --delete and --alter")]
+    [InlineData("verify --seed 1 --command-config c", "--command-config is for an existing cluster")]
     [InlineData("topics --create --list", "exactly one of")]
     [InlineData("topics --create", "--create needs --topic")]
     [InlineData("topics --alter --topic t", "--alter needs --partitions")]

@@ -113,6 +113,11 @@ internal sealed class VerifyFlags
         {
             result.AddError($"there is no flag '{unknown}'.");
         }
+        else if (isExisting && (hasSeeds || plans.Length > 0))
+        {
+            var flag = ofCluster.First(it => FlagRules.IsGiven(result, it)).Name;
+            result.AddError($"{flag} is for an existing cluster; it does not go with --seed or a plan file.");
+        }
         else if (modes.Count(static it => it) != 1)
         {
             result.AddError("give exactly one of a plan file, --seed and --bootstrap-server.");
