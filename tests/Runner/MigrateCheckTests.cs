@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Testbed.Node.Boot;
@@ -56,7 +57,23 @@ public sealed class MigrateCheckTests
             isBlocking, ClusterObstacles.OfVersions("broker 1", node).Any(static it => it.IsBlocking));
     }
 
-    private static string Blocking(TemporaryFolder folder, string setting)
+    [Theory]
+    [InlineData("authorizer.class.name=com.example.Authorizer", "plugin,unchecked")]
+    [InlineData("remote.log.storage.system.enable=true\nmetric.reporters=a.B", "plugin,tiered-storage")]
+    [InlineData(
+        "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT\n"
+            + "sasl.enabled.mechanisms=GSSAPI",
+        "kerberos,unchecked")]
+    public void Each_obstacle_and_skipped_check_is_listed_once(string settings, string kinds)
+    {
+        using var folder = new TemporaryFolder();
+        Assert.Equal(kinds, string.Join(',', Find(folder, settings).Select(static it => it.Kind).Order()));
+    }
+
+    private static string Blocking(TemporaryFolder folder, string setting) => string.Join(
+        ',', Find(folder, setting).Where(static it => it.IsBlocking).Select(static it => it.Kind).Distinct());
+
+    private static List<Obstacle> Find(TemporaryFolder folder, string setting)
     {
         var file = folder.PathOf("server.properties");
         var owner = new MetaProperties("c", new(1), new(5, 5));
@@ -71,7 +88,6 @@ public sealed class MigrateCheckTests
             log.dirs={folder.Path}
             {setting}
             """);
-        var blocking = NodeObstacles.Find(file, "c").Where(static it => it.IsBlocking);
-        return string.Join(',', blocking.Select(static it => it.Kind).Distinct());
+        return NodeObstacles.Find(file, "c");
     }
 }

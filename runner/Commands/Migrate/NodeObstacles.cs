@@ -15,6 +15,8 @@ internal static class NodeObstacles
 {
     private const int MagicPosition = 16;
     private const string Edit = "Change the setting before Testbed starts";
+    private const string DefaultMechanism =
+        "sasl.enabled.mechanisms and sasl.mechanism.* are GSSAPI unless they are set";
 
     /// <param name="file">The node's server.properties.</param>
     /// <param name="clusterId">The id of the running cluster; null if it has not responded.</param>
@@ -31,22 +33,36 @@ internal static class NodeObstacles
         var known = SettingObstacles.Find(file, (given ?? raw).ToDictionary());
         if (given is null)
         {
-            return [new("setting", file, problem!, Edit), .. known];
+            return [new("setting", file, problem!, Edit), .. known, Unchecked(file)];
         }
-        var reading = NodeSettingsReader.Read(given, Environment.MachineName);
+        // A warning about ignored settings would name a known obstacle again.
+        var reading = NodeSettingsReader.Read(
+            [.. given.Where(it => IsNew(it.Key) || Setting.NodeTable.Find(it.Key)?.IsIgnored != true)],
+            Environment.MachineName);
+        var hasKerberos = known.Exists(static it => it.Kind == "kerberos");
+        var errors = reading.Errors.Where(it => IsNew(it) && !(hasKerberos && IsGssapi(it)));
         return
         [
             .. known,
-            .. reading.Errors.Where(IsNew).Select(it => it.Contains("GSSAPI", StringComparison.Ordinal)
-                ? SettingObstacles.Kerberos(file, "GSSAPI is Kafka's default mechanism")
+            .. errors.Select(it => IsGssapi(it)
+                ? SettingObstacles.Kerberos(file, DefaultMechanism)
                 : new Obstacle("setting", file, it, Edit)),
             .. reading.Warnings.Where(IsNew)
                 .Select(it => new Obstacle("setting", file, it, "Check that you do not rely on it", false)),
-            .. reading.Settings is { } settings ? OfFiles(file, settings, clusterId) : [],
+            .. reading.Settings is { } settings ? OfFiles(file, settings, clusterId) : [Unchecked(file)],
         ];
 
         bool IsNew(string text) => !known.Exists(it => text.Split('=', ' ')[0] == it.Problem.Split('=')[0]);
     }
+
+    private static bool IsGssapi(string error) => error.Contains("GSSAPI", StringComparison.Ordinal);
+
+    private static Obstacle Unchecked(string file) => new(
+        "unchecked",
+        file,
+        "the log directories and keystores are not checked, because Testbed refuses the settings",
+        "Run this check again after changing them",
+        IsBlocking: false);
 
     private static IEnumerable<Obstacle> OfFiles(string file, NodeSettings settings, string? clusterId)
     {
