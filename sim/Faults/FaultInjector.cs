@@ -16,6 +16,7 @@ public sealed class FaultInjector
     private const long TicksPerUs = 10;
 
     private readonly List<Lasting> _lasting = [];    // active effects of faults, oldest first
+    private readonly List<Fault> _waiting = [];
     private bool _isHealed;
 
     internal FaultInjector(IFaultTarget cluster, IReadOnlyList<Fault> faults, long durationMs)
@@ -51,6 +52,9 @@ public sealed class FaultInjector
     /// <summary>The time at which the workload and all faults end.</summary>
     internal Instant HealsAt { get; }
 
+    /// <summary>The begun faults whose event, message or disk operation has not come.</summary>
+    internal IReadOnlyList<Fault> Waiting => _waiting;
+
     public void Schedule(IEnumerable<Fault> faults)
     {
         foreach (var fault in faults.Where(static fault => fault is not AtCall))
@@ -77,7 +81,11 @@ public sealed class FaultInjector
     internal void Begin(Fault fault)
     {
         World.Trace.Fact(NodeOf(fault), new FaultBegan(fault.Id, fault.Kind, fault.Fields()));
-        if (!fault.Waits && fault.Nodes.All(id => Node(id).Shard is not null))
+        if (fault.Waits)
+        {
+            _waiting.Add(fault);
+        }
+        else if (fault.Nodes.All(id => Node(id).Shard is not null))
         {
             Mark(fault);    // not counted if a target is down, because the fault has no effect there
         }
@@ -85,7 +93,11 @@ public sealed class FaultInjector
     }
 
     /// <summary>Counts for coverage that the fault has taken effect.</summary>
-    internal void Mark(Fault fault) => World.Trace.Mark(NodeOf(fault), FaultKinds.Of(fault).Mark);
+    internal void Mark(Fault fault)
+    {
+        _waiting.RemoveAll(other => other.Id == fault.Id);
+        World.Trace.Mark(NodeOf(fault), FaultKinds.Of(fault).Mark);
+    }
 
     internal SimNode Node(int id) => World.Node(new NodeId(id));
 

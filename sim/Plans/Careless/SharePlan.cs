@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Settings;
 
 namespace Testbed.Sim.Plans;
 
@@ -39,10 +40,25 @@ internal abstract record SharePlan : ClientPlan, INewerGroupsPlan
             yield return $"clients: the group of {Id} must begin with '{GroupPrefix}'.";
         }
 
-        if (!plan.Topics.Any(it => it.Name == Topic && plan.IsChurned(it))
-            || plan.Topics.Any(static it => it.Name == Errands))
+        if (!plan.Topics.Any(it => it.Name == Topic && plan.IsChurned(it)))
         {
-            yield return $"clients: {Id} needs a topic with a churner, and no topic may be named {Errands}.";
+            yield return $"clients: {Id} needs a client of the kind churner on its topic '{Topic}'.";
+        }
+
+        if (plan.Topics.Any(static it => it.Name == Errands))
+        {
+            yield return $"topics: share groups create '{Errands}' themselves; choose another name.";
+        }
+
+        foreach (var (name, value) in (this as ShareAdminPlan)?.Configs ?? TextOrder.Empty<string>())
+        {
+            var problem = Setting.GroupTable.Find(name) is { } setting
+                ? setting.Problem(value)
+                : $"{name} is no setting of a group";
+            if (problem is not null)
+            {
+                yield return $"clients: {Id}: {problem}.";
+            }
         }
     }
 }

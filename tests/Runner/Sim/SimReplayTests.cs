@@ -36,6 +36,23 @@ public sealed class SimReplayTests : IDisposable
         Assert.Equal(WithoutWall(run.Lines), WithoutWall(traced.Lines[^4..]));
     }
 
+    [Theory]
+    [InlineData("\"no-such-event\"", true)]
+    [InlineData("null", false)]
+    public async Task A_fault_whose_moment_never_comes_gets_a_warning(string name, bool isMissed)
+    {
+        var plan = PlanText.Read($$"""
+            {"version": 1, "seed": 1, "durationMs": 2000, "nodes": [{"id": 1}],
+             "topics": [{"name": "t"}], "clients": [{"kind": "producer", "id": 101, "topic": "t"}],
+             "faults": [{"kind": "at-event", "id": 7, "atMs": 500, "source": "state", "event": {{name}},
+                         "oneIn": 1, "effect": "pause", "hitsPeer": false, "afterUs": 0, "forMs": 10}]}
+            """);
+        var run = await Invocation.Run("sim", "replay", _folder.Save(plan));
+
+        Assert.Equal(ExitCode.Ok, run.ExitCode);
+        Assert.Equal(isMissed, run.Error.Contains("fault 7 (at-event) did not happen"));
+    }
+
     [Fact]
     public async Task JSON_says_the_same()
     {

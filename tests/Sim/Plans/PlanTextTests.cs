@@ -104,6 +104,18 @@ public sealed class PlanTextTests
         Assert.Contains(problem, Assert.Throws<PlanException>(() => PlanText.Read(text)).Message);
 
     [Theory]
+    [InlineData("share.limit", "share.limit is no setting of a group")]
+    [InlineData("share.delivery.count.limit", "101: Invalid value x")]
+    public void A_wrong_config_of_a_share_group_is_refused(string name, string problem) =>
+        What_is_wrong_with_a_plan_is_told(
+            $$$"""
+            {"version": 1, "seed": 1, "durationMs": 9, "nodes": [{"id": 1}], "topics": [{"name": "t"}],
+             "clients": [{"kind": "share-admin", "id": 101, "topic": "t", "configs": {"{{{name}}}": "x"}},
+                         {"kind": "churner", "id": 102, "topic": "t"}]}
+            """,
+            problem);
+
+    [Theory]
     [InlineData("'lingerMs'", "'linger'", "line 16: clients[0].linger is unknown; there are id, ")]
     [InlineData("'lingerMs'", "''", " is unknown; there are id, ")]
     [InlineData("'lz4'", "'lz5'", "codec is 'lz5', which is none of none, gzip, snappy, lz4, zstd.")]

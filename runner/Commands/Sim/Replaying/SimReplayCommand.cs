@@ -94,6 +94,11 @@ internal sealed class SimReplayCommand
             // With --json these lines go to standard error, so that standard output contains only JSON.
             (isJson ? output.Error : output.Text).WriteLine(line);
         }
+        foreach (var fault in result is { IsOk: true, IsStopped: false } ? result.MissedFaults : [])
+        {
+            parsed.Warn($"fault {fault.Id} ({fault.Kind}) did not happen, because its moment never came; "
+                + "compare its fields with the events of --trace");
+        }
         new SimRunPrinter(output, isJson).Print(result);
         return result.IsOk && comparison.IsDeterministic ? ExitCode.Ok : ExitCode.Failed;
     }

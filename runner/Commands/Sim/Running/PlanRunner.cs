@@ -1,10 +1,12 @@
 using System;
+using System.Collections.Generic;
 using System.Diagnostics;
 using System.IO;
 using System.Runtime.ExceptionServices;
 using Testbed.Foundation;
 using Testbed.Sim;
 using Testbed.Sim.Exploring;
+using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Recording;
 using Testbed.Sim.Runs;
@@ -43,6 +45,7 @@ internal sealed class PlanRunner(Output output, bool isTraced = false)
         {
             Plan = run.GivenPlan,
             Teller = run as ITellingRun,
+            MissedFaults = (run as PlanRun)?.Faults.Waiting ?? [],
             IsStopped = run.World.Violation is null && run.World.Now >= until,
         };
     }
@@ -64,6 +67,9 @@ internal sealed record SimRunResult(World World, string Replay, long Acknowledge
 
     /// <summary>Null unless the plan runs a test with services.</summary>
     public ITellingRun? Teller { get; init; }
+
+    /// <summary>The faults that waited in vain for their moment.</summary>
+    public IReadOnlyList<Fault> MissedFaults { get; init; } = [];
 
     /// <summary>True if the run was stopped early, so that the end-of-run checks were skipped.</summary>
     public bool IsStopped { get; init; }
