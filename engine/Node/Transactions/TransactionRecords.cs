@@ -40,13 +40,10 @@ public static class TransactionRecords
         {
             return null;
         }
-        var previousId = value.PreviousProducerId < 0 ? value.ProducerId : value.PreviousProducerId;
         return new TransactionEntry
         {
             Producer = new ProducerStamp(value.ProducerId, value.ProducerEpoch),
-            Previous = value.PreviousProducerEpoch < 0
-                ? ProducerStamp.None
-                : new ProducerStamp(previousId, value.PreviousProducerEpoch),
+            Previous = PreviousOf(value),
             NextProducerId = new ProducerId(value.NextProducerId),
             Status = (TransactionStatus)value.TransactionStatus,
             Partitions =
@@ -60,5 +57,26 @@ public static class TransactionRecords
             UpdatedMs = value.TransactionLastUpdateTimestampMs,
             IsVersion2 = value.ClientTransactionVersion >= 2,
         };
+    }
+
+    /// <summary>
+    /// Kafka stores no previous epoch, because the end of a transaction of version 2 adds exactly one.
+    /// Without that epoch, a producer that retries EndTxn at the next coordinator would be fenced. An abort
+    /// without a previous producer id is Testbed's record of a takeover, whose old producer stays fenced.
+    /// </summary>
+    private static ProducerStamp PreviousOf(TransactionLogValue value)
+    {
+        var id = value.PreviousProducerId < 0 ? value.ProducerId : value.PreviousProducerId;
+        if (value.PreviousProducerEpoch >= 0)
+        {
+            return new ProducerStamp(id, value.PreviousProducerEpoch);
+        }
+        var mayBeRetried = value.ClientTransactionVersion >= 2
+            && ((TransactionStatus)value.TransactionStatus, value.PreviousProducerId)
+                is (TransactionStatus.PrepareCommit or TransactionStatus.CompleteCommit, _)
+                or (TransactionStatus.PrepareAbort or TransactionStatus.CompleteAbort, >= 0);
+        return !mayBeRetried ? ProducerStamp.None
+            : value.ProducerEpoch > 0 ? new ProducerStamp(value.ProducerId, (short)(value.ProducerEpoch - 1))
+            : new ProducerStamp(id, short.MaxValue - 1);
     }
 }

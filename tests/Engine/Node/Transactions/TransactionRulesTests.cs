@@ -64,9 +64,29 @@ public sealed class TransactionRulesTests
         var prepared = TransactionRules.Init(Ongoing(3), ProducerStamp.None, 500, Plain).Change!;
         foreach (var entry in new[] { prepared, TransactionRules.Complete(prepared, 0) })
         {
-            var aborted = TransactionRules.EndAndBump(entry, old, isCommit: false, Plain);
+            var aborted = TransactionRules.EndAndBump(Reloaded(entry), old, isCommit: false, Plain);
             Assert.Equal(ErrorCode.ProducerFenced, aborted.Error);
             Assert.Equal(ErrorCode.ProducerFenced, TransactionRules.Init(entry, old, 500, Plain).Error);
+        }
+    }
+
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(3, false)]
+    [InlineData(LastEpoch, true)]
+    [InlineData(LastEpoch, false)]
+    public void An_end_that_Kafka_has_stored_can_be_retried(short epoch, bool isCommit)
+    {
+        var old = Ongoing(epoch).Producer;
+        var ended = TransactionRules.EndAndBump(Ongoing(epoch), old, isCommit, WithSpare);
+        foreach (var entry in new[] { ended.Change!, TransactionRules.Complete(ended.Change!, 0) })
+        {
+            var ofKafka = TransactionRecords.Write(entry);
+            (ofKafka.PreviousProducerId, ofKafka.PreviousProducerEpoch) = (old.Id.Value, -1);
+
+            var retried = TransactionRules.EndAndBump(TransactionRecords.Read(ofKafka), old, isCommit, Plain);
+
+            Assert.Equal((ErrorCode.None, ended.Issued), (retried.Error, retried.Issued));
         }
     }
 
