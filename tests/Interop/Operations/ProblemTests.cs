@@ -230,10 +230,15 @@ public sealed class ProblemTests
     [LongClientFact]
     public async Task A_node_whose_logs_take_all_descriptors_still_serves_a_browser()
     {
-        await using var broker =
-            await BrokerProcess.StartAt(static command => FewDescriptorsTests.Limited(command, 600));
+        // A node refuses more partitions than its limit allows, so the limit falls after their creation.
+        var limit = 4_096;
+        await using var broker = await BrokerProcess.StartAt(it => FewDescriptorsTests.Limited(it, limit));
+        await Topics.Create(broker, "t", 600);
+        await broker.Stop();
+        limit = 600;
+        await broker.Restart();
         using var http = new NodeHttp(broker.HttpUrl);
-        await http.Post("/api/topics?name=t&partitions=600");
+        await http.Get("/metrics");
         await using var producer = ChildProcess.Start(
             TestbedProgram.Run("produce", "--json", "--topic", "t", "--bootstrap-server", broker.Bootstrap));
         await producer.Input.WriteAsync(Encoding.ASCII.GetBytes(
