@@ -18,9 +18,9 @@ internal sealed class ClusterWatcher(World world, IRealCluster cluster, Plan pla
 
     private const int PauseMs = 400;
     private const int TimeoutMs = 2_000;
-    private const string Silence = "a response of the cluster";
 
     private List<PartitionView> _partitions = [];
+    private string? _missing;
 
     /// <summary>The start of the last round in which all brokers and leaders responded.</summary>
     public Instant? SeenAt { get; private set; }
@@ -34,7 +34,7 @@ internal sealed class ClusterWatcher(World world, IRealCluster cluster, Plan pla
         .FirstOrDefault();
 
     /// <summary>The broker, topic or leader that the last round has missed.</summary>
-    public string Missing { get; private set; } = Silence;
+    public string Missing => _missing ?? "a response of the cluster";
 
     /// <summary>Why the cluster will never create a topic, or null.</summary>
     public string? Refusal { get; private set; }
@@ -55,7 +55,7 @@ internal sealed class ClusterWatcher(World world, IRealCluster cluster, Plan pla
             };
             var beganAt = world.Now;
             var told = await client.SendToAny<MetadataResponse>(request, new(TimeoutMs), isRepeatable: true);
-            Missing = (told.Response is { } it ? await Look(client, it, beganAt) : null) ?? Silence;
+            _missing = told.Response is { } metadata ? await Look(client, metadata, beganAt) : null;
             await shard.Delay(PauseMs);
         }
     }
