@@ -27,7 +27,7 @@ internal static class SimPlanCommand
         command.SetAction(parsed =>
         {
             var (recipe, number) = (flags.Recipe(parsed), parsed.GetValue(seed));
-            UnfitFeatures.Warn(output, recipe, new SeedRange(number, number));
+            UnfitFeatures.Warn(parsed, recipe, new SeedRange(number, number));
             return Write(output, recipe.Draw(number), parsed.GetValue(path));
         });
         return command;

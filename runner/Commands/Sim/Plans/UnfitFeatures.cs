@@ -1,3 +1,4 @@
+using System.CommandLine;
 using System.Linq;
 using Testbed.Sim.Plans;
 
@@ -9,7 +10,7 @@ internal static class UnfitFeatures
     private const int SeedsMax = 100;
 
     /// <summary>Looks at the first plans of a long range.</summary>
-    public static void Warn(Output output, PlanRecipe recipe, SeedRange seeds)
+    public static void Warn(ParseResult parsed, PlanRecipe recipe, SeedRange seeds)
     {
         var unfit = (recipe.Features ?? []).ToList();
         var count = ulong.Min(seeds.Last - seeds.First, SeedsMax - 1) + 1;
@@ -25,7 +26,7 @@ internal static class UnfitFeatures
                 : feature.NeedsTransactions ? "add --transactions all, or try other features"
                 : feature.Name == PlanFeatures.SpoiledSegments ? $"add the feature {PlanFeatures.Damage}"
                 : "try other seeds or features";
-            output.Error.WriteLine($"warning: the feature {feature.Name} does not fit {plans}; {advice}.");
+            parsed.Warn($"the feature {feature.Name} does not fit {plans}; {advice}.");
         }
     }
 }

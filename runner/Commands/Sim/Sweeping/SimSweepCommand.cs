@@ -85,7 +85,7 @@ internal sealed class SimSweepCommand
         command.SetAction((parsed, stop) =>
         {
             var settings = flags.Settings(parsed);
-            UnfitFeatures.Warn(output, flags._plan.Recipe(parsed), settings.Seeds);
+            UnfitFeatures.Warn(parsed, flags._plan.Recipe(parsed), settings.Seeds);
             return new Sweep(settings, output, parsed.GetValue(flags._json)).Run(stop);
         });
         return command;
