@@ -55,5 +55,5 @@ internal static class ProjectArrows
     /// A project in a subfolder of a test project is a program under test. Returns null for other projects.
     /// </summary>
     private static string? TestProjectOf(string folder) =>
-        folder.Split('/') is ["tests", var name, _] ? $"tests/{name}" : null;
+        folder.Split('/') is ["tests", var name, _, ..] ? $"tests/{name}" : null;
 }
