@@ -9,12 +9,12 @@ namespace Testbed.Sim.Faults;
 /// <param name="Node">The service's machine; 1000 for the HTTP calls of the test itself.</param>
 /// <param name="Effect">
 /// kill, hang, freeze, rebalance, cut-off, lose-response, delay, refuse, clock-ahead, registry-outage,
-/// fail, outage, slow or deploy.
+/// fail, outage, slow, deploy, hold, suspend, drop-connections or restart.
 /// </param>
 /// <param name="IsAfter">Whether the fault comes after the call instead of before it.</param>
 /// <param name="Call">
 /// consume, next-consume, produce, store-offset, commit, send-offsets, commit-transaction, abort-transaction,
-/// http, http-serve, database-commit, database-command or fake.
+/// http, http-serve, database-commit, database-command, server-commit, server-command or fake.
 /// </param>
 /// <param name="Target">The topic, HTTP route or database of the call.</param>
 /// <param name="Nth">Which of the calls with this kind and target, counted from 1 over all restarts.</param>
@@ -58,7 +58,10 @@ internal sealed record AtCall(
             CallEffect.Fail => !isAfter && (IsToDependency(call)
                 || call is ServiceCallKind.Commit or ServiceCallKind.StoreOffset
                     or ServiceCallKind.NextConsume),
-            _ when call == ServiceCallKind.DatabaseCommand => false,
+            CallEffect.Hold or CallEffect.Suspend => !isAfter && IsToServer(call),
+            CallEffect.DropConnections or CallEffect.Restart => IsToServer(call),
+            CallEffect.LoseResponse when call == ServiceCallKind.ServerCommit => !isAfter,
+            _ when call is ServiceCallKind.DatabaseCommand or ServiceCallKind.ServerCommand => false,
             CallEffect.Deploy when isAfter => call == ServiceCallKind.Consume,
             CallEffect.Deploy =>
                 IsToDependency(call) || call is ServiceCallKind.Produce or ServiceCallKind.HttpServe,
@@ -74,7 +77,12 @@ internal sealed record AtCall(
 
     /// <summary>Whether such a call goes to a database, a fake or an HTTP server.</summary>
     internal static bool IsToDependency(ServiceCallKind call) => call is ServiceCallKind.Http
-        or ServiceCallKind.Fake or ServiceCallKind.DatabaseCommit or ServiceCallKind.DatabaseCommand;
+        or ServiceCallKind.Fake or ServiceCallKind.DatabaseCommit or ServiceCallKind.DatabaseCommand
+        || IsToServer(call);
+
+    /// <summary>Whether such a call goes to a real database server.</summary>
+    internal static bool IsToServer(ServiceCallKind call) =>
+        call is ServiceCallKind.ServerCommit or ServiceCallKind.ServerCommand;
 
     /// <summary>Returns why the fault could never happen, or null.</summary>
     internal string? Problem(bool isOnService) =>

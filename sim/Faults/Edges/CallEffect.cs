@@ -37,6 +37,18 @@ internal enum CallEffect
 
     /// <summary>The process gets SIGTERM, and SIGKILL after a grace period. Then it starts again.</summary>
     Deploy,
+
+    /// <summary>A request to a database waits until another connection has changed its data.</summary>
+    Hold,
+
+    /// <summary>The process freezes, until another instance has changed the data of the call.</summary>
+    Suspend,
+
+    /// <summary>The database server ends all connections.</summary>
+    DropConnections,
+
+    /// <summary>The database server also refuses new connections for a time.</summary>
+    Restart,
 }
 
 /// <summary>The way in which a call fails. Each kind of call has its own form of these.</summary>

@@ -27,4 +27,10 @@ internal enum ServiceCallKind
 
     /// <summary>A read, or a write inside a transaction.</summary>
     DatabaseCommand,
+
+    /// <summary>A request to PostgreSQL or Redis that makes writes visible.</summary>
+    ServerCommit,
+
+    /// <summary>A read, or a write inside a transaction, on such a server.</summary>
+    ServerCommand,
 }

@@ -14,6 +14,7 @@ internal sealed class CallEffects : IMessageWatcher
 {
     private const long DownAfterHangMs = 1_000;
     private const long InFlightMs = 200;    // a call takes this long if SIGTERM must arrive during it
+    private const long SuspendStepMs = 1_000;
     private const long RequestWaitMs = 5_000;    // a call's request must leave within this time to be hit
 
     private readonly ScenarioRun _run;
@@ -41,7 +42,7 @@ internal sealed class CallEffects : IMessageWatcher
         World.Trace.Remark(
             node.Id,
             new FaultBegan(fault.Id, kind, [new("node", $"{fault.Node}"), new("forMs", $"{fault.ForMs}")]));
-        _run.Journal.OnAimed(fault, call);
+        var told = _run.Journal.OnAimed(fault, call);
         After(
             fault.Effect is CallEffect.ClockAhead or CallEffect.Deploy ? 0 : fault.ForMs,
             () => World.Trace.Remark(node.Id, new FaultEnded(fault.Id)));
@@ -68,7 +69,16 @@ internal sealed class CallEffects : IMessageWatcher
             case CallEffect.CutOff:
                 CutOff(fault.Node, fault.ForMs);
                 break;
-            case CallEffect.Fail or CallEffect.Outage or CallEffect.Slow or CallEffect.Deploy:
+            case CallEffect.Hold:
+                call.Hold = _run.Races.Hold(call, fault.ForMs, told);
+                _run.Aimed.Failing.OnTrouble(fault.Node, fault.ForMs);
+                break;
+            case CallEffect.Suspend:
+                Suspend(node, process, _run.Races.Hold(call, fault.ForMs, told));
+                process.GiveWay();
+                break;
+            case CallEffect.Fail or CallEffect.Outage or CallEffect.Slow or CallEffect.Deploy
+                or CallEffect.DropConnections or CallEffect.Restart:
                 BeginTrouble(fault, call);
                 break;
             case CallEffect.Refuse:
@@ -129,7 +139,7 @@ internal sealed class CallEffects : IMessageWatcher
 
     private static void SlowDown(ServiceCall call, long ms)
     {
-        if (call.Kind == ServiceCallKind.Http)
+        if (call.Kind == ServiceCallKind.Http || call.Server is not null)
         {
             call.DelayMs = ms;
         }
@@ -156,6 +166,15 @@ internal sealed class CallEffects : IMessageWatcher
                 _run.Services[fault.Node - ScenarioPlan.FirstMachine].Deploy(fault.ForMs);
                 SlowDown(call, InFlightMs);
                 break;
+            case CallEffect.DropConnections:
+                call.Server!.DropConnections();
+                break;
+            case CallEffect.Restart:
+                call.Server!.Restart(fault.ForMs, CallFailure.Refused);
+                break;
+            case CallEffect.Outage when call.Server is { } server:
+                server.Restart(fault.ForMs, fault.How);
+                break;
             case CallEffect.Outage when fault is { Call: ServiceCallKind.Produce, How: CallFailure.Refused }:
                 World.Network.Refusals.AddOutage(fault.Node, World.Now.PlusMs(fault.ForMs));
                 break;
@@ -167,6 +186,16 @@ internal sealed class CallEffects : IMessageWatcher
             default:
                 _run.Aimed.Failing.Add(fault);
                 break;
+        }
+    }
+
+    /// <summary>A pause cannot end early, so it is extended just before each end.</summary>
+    private void Suspend(SimNode node, ServiceProcess process, CallHold hold)
+    {
+        if (!hold.IsOver && process.IsAlive)
+        {
+            node.Pause(World.Now.PlusMs(SuspendStepMs + 1));
+            After(SuspendStepMs, () => Suspend(node, process, hold));
         }
     }
 

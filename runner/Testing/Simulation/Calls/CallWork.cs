@@ -53,7 +53,7 @@ internal sealed class CallWork(ScenarioRun run)
             _readTopics.Add(call.Target);
         }
         else if (call.Kind is ServiceCallKind.Http or ServiceCallKind.HttpServe
-            or ServiceCallKind.DatabaseCommit or ServiceCallKind.Fake)
+            or ServiceCallKind.DatabaseCommit or ServiceCallKind.Fake || call.Server is not null)
         {
             _open.Add(call);
         }
@@ -63,7 +63,8 @@ internal sealed class CallWork(ScenarioRun run)
     public void OnEnded(ServiceCall call, string result)
     {
         var hasTimedOut = call is { Kind: ServiceCallKind.Produce, Entry.Written: null } && result is not "";
-        if (call.Failure is not null || (hasTimedOut && run.Aimed.Failing.HasTroubled(call.Node)))
+        var isCutOff = call.Server is not null && result == ServiceCall.NoResponse;
+        if (call.Failure is not null || isCutOff || (hasTimedOut && run.Aimed.Failing.HasTroubled(call.Node)))
         {
             _failed.Add((call.Node, call.Words));
         }
@@ -75,7 +76,8 @@ internal sealed class CallWork(ScenarioRun run)
         {
             var key = (call.Node, call.Words, result);
             var count = _repeats[key] = _repeats.GetValueOrDefault(key) + 1;
-            var isRead = call.Target.Split(' ')[0] is "GET" or "HEAD";
+            var isRead = call.Target.Split(' ')[0] is "GET" or "HEAD"
+                || call.Access is { Writes.Count: 0 } || result == ServiceCall.NothingFound;
             ActiveAt = count <= RepeatsMax + (isRead ? 0 : _inputCount) ? run.World.Now : ActiveAt;
         }
     }

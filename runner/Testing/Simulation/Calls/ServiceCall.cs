@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
 
@@ -10,6 +11,12 @@ namespace Testbed.Testing.Simulation;
 /// <param name="words">Completes "just before billing ...", as in "committed orders-0 offset 7".</param>
 internal sealed class ServiceCall(ServiceHost host, ServiceCallKind kind, string target, string words)
 {
+    /// <summary>The result of a call to a database server that has read and changed nothing.</summary>
+    public const string NothingFound = "found nothing";
+
+    /// <summary>The result of a call whose connection has ended.</summary>
+    public const string NoResponse = "no response";
+
     public ServiceHost Host => host;
 
     public ServiceCallKind Kind => kind;
@@ -72,8 +79,23 @@ internal sealed class ServiceCall(ServiceHost host, ServiceCallKind kind, string
     /// <summary>True if the call must have no further effect, because its process will be killed.</summary>
     public bool IsStuck { get; set; }
 
-    /// <summary>The time by which an HTTP call must be delayed.</summary>
+    /// <summary>The time by which a call to an HTTP or database server must be delayed.</summary>
     public long DelayMs { get; set; }
+
+    /// <summary>The database server that the call goes to; null for other calls.</summary>
+    public ICalledServer? Server { get; init; }
+
+    /// <summary>What the call does on that server.</summary>
+    public DataAccess? Access { get; init; }
+
+    /// <summary>For a write or a commit, the reads of its process on which it may depend.</summary>
+    public IReadOnlyList<DataAccess> Basis { get; set; } = [];
+
+    /// <summary>True if another service is likely to use the same tables.</summary>
+    public bool IsContended { get; set; }
+
+    /// <summary>Not null if the server must not carry out the call before the hold is over.</summary>
+    public CallHold? Hold { get; set; }
 
     /// <summary>Call on a fiber just after the effect or its failure. May never return.</summary>
     /// <param name="result">A few words such as "200 OK"; empty for a plain success.</param>

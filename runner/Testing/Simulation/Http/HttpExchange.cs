@@ -57,7 +57,7 @@ internal sealed class HttpExchange(ServiceHost host, HttpRequestMessage request,
         {
             (message, call.DelayMs) = (message with { DelayMs = call.DelayMs }, 0);
         }
-        var wire = new HttpWire(host) { First = message };
+        var wire = new TicketWire(host) { First = message };
         WireResponse head;
         try
         {
@@ -115,7 +115,7 @@ internal sealed class HttpExchange(ServiceHost host, HttpRequestMessage request,
     }
 
     private async Task<WireResponse> Transfer(
-        HttpWire wire, HttpSite site, ServiceCall call, CancellationToken cancellation)
+        TicketWire wire, HttpSite site, ServiceCall call, CancellationToken cancellation)
     {
         var (shard, connectMs) = (host.Process.Shard, Timeouts.Ms(settings.ConnectTimeout));
         var address = new NetworkAddress(host.Run.World.Node(site.Machine).Host, site.PortFor(_uri));
@@ -133,7 +133,7 @@ internal sealed class HttpExchange(ServiceHost host, HttpRequestMessage request,
         };
     }
 
-    private HttpResponseMessage ToMessage(WireResponse head, HttpWire wire)
+    private HttpResponseMessage ToMessage(WireResponse head, TicketWire wire)
     {
         var response = new HttpResponseMessage(head.Status)
         {

@@ -10,14 +10,14 @@ namespace Testbed.Testing.Simulation;
 /// <summary>The body of a response, which may still be arriving.</summary>
 internal sealed class ResponseBody : Stream
 {
-    private readonly HttpWire _wire;
+    private readonly TicketWire _wire;
     private readonly HttpResponseMessage _response;
     private readonly ClientDeadline? _deadline;
     private ReadOnlyMemory<byte> _unread;
     private CloseReason? _broken;
     private bool _isComplete;
 
-    public ResponseBody(HttpWire wire, HttpResponseMessage response, WireChunk first)
+    public ResponseBody(TicketWire wire, HttpResponseMessage response, WireChunk first)
     {
         (_wire, _response) = (wire, response);
         response.RequestMessage!.Options.TryGetValue(ClientDeadline.Key, out _deadline);

@@ -50,7 +50,7 @@ internal sealed class SimulatedHttpServer : IConnectionHost
 
     public IConnectionSink OnOpened(IConnection connection, long token)
     {
-        var wire = new HttpWire(_host);
+        var wire = new TicketWire(_host);
         _exchanges.RemoveAll(static exchange => exchange.IsCompleted);
         _host.Process.Spawn(() => _exchanges.Add(Exchange(wire)));
         return wire.OnOpened(connection, token);
@@ -60,7 +60,7 @@ internal sealed class SimulatedHttpServer : IConnectionHost
         throw new InvariantException("a server opens no connections");
 
     /// <summary>The client closes first, because a close by the server could drop the response.</summary>
-    private async Task Exchange(HttpWire wire)
+    private async Task Exchange(TicketWire wire)
     {
         if (_isStopped || await wire.Receive(CancellationToken.None) is not WireRequest request)
         {
@@ -83,7 +83,7 @@ internal sealed class SimulatedHttpServer : IConnectionHost
         await responding;
     }
 
-    private async Task Respond(HttpWire wire, WireRequest request, CancellationToken aborted)
+    private async Task Respond(TicketWire wire, WireRequest request, CancellationToken aborted)
     {
         var route = $"{request.Method} {request.Uri.AbsolutePath}";
         var call = _host.Calls.Begin(ServiceCallKind.HttpServe, route, $"received {route}{request.Excerpt}");

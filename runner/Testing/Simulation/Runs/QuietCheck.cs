@@ -41,6 +41,10 @@ internal sealed class QuietCheck(ScenarioRun run, TimeSpan quietFor)
         {
             return "the faults have not ended";
         }
+        if (BridgedServers.Of(run).HasOrphans)
+        {
+            return "a database server still works for a client that is gone";
+        }
         if (run.Journal.UnstoredCount > 0)
         {
             return $"{run.Journal.UnstoredCount} inputs are not stored";

@@ -45,6 +45,7 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
         _shufflesTasks = plan.Scenario.ShufflesTasks;
         (Aimed, Journal, Work) =
             (new AimedFaults(this, plan), new RunJournal(this, plan), new CallWork(this));
+        Races = new DataRaces(this);
         World.Trace.AddOracle(Journal);
     }
 
@@ -73,6 +74,8 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
     public RunJournal Journal { get; }
 
     public CallWork Work { get; }
+
+    public DataRaces Races { get; }
 
     /// <summary>The last time at which a client read or wrote a record.</summary>
     public Instant ActiveAt { get; private set; }

@@ -36,10 +36,13 @@ internal sealed class Supervisor(ScenarioRun run, int node)
         return _pauseMs;
     }
 
-    /// <summary>A program has its own copy of DbException, so only the name tells.</summary>
     private static bool IsOfCall(Exception error) =>
         error is HttpRequestException or IOException or TimeoutException or KafkaException
             or OperationCanceledException
-        || error.GetType().BaseType?.Name == "DbException"
+        || IsOfDatabase(error.GetType())
         || (error.InnerException is { } cause && IsOfCall(cause));
+
+    /// <summary>A program has its own copy of these types, so only the name tells.</summary>
+    private static bool IsOfDatabase(Type? type) =>
+        type is not null && (type.Name is "DbException" or "RedisException" || IsOfDatabase(type.BaseType));
 }

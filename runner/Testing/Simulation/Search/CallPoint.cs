@@ -14,6 +14,7 @@ internal sealed class CallPoint
     private const long AutoCommitMs = 5_000;    // librdkafka's default interval
 
     private readonly EverydayFaults _everyday;
+    private readonly ServerFaults _server;
     private readonly int _node;
     private readonly ServiceCallKind _kind;
     private readonly string _target;
@@ -36,6 +37,7 @@ internal sealed class CallPoint
         _heartbeatMs = group?.HeartbeatIntervalMs ?? 0;
         SharesGroup = run.Services.Any(other => other.Host is { } host && host != call.Host
             && host.Calls.Consumers.Exists(one => one.Group.GroupId == group?.GroupId));
+        _server = new ServerFaults(call, SharesGroup ? SessionMs + _heartbeatMs : null);
         _lengthMsMax = run.Aimed.IsAwaited
             ? long.MaxValue
             : Math.Max(ScenarioDraw.DurationMsMax - run.World.Now.MsSince(default), 1);
@@ -71,8 +73,10 @@ internal sealed class CallPoint
             CallEffect.Refuse => (ClusterFaults.Brokers, 2),
             CallEffect.RegistryOutage => (ClusterFaults.Brokers, _isToRegistry ? 12 : 0),
             CallEffect.ClockAhead => (ClusterFaults.Clocks, isInput ? 1 : 0),
+            _ when ServerFaults.Has(effect) => _server.WeightOf(effect),
             _ => _everyday.WeightOf(effect),
         };
+        weight *= _server.Share;
         return allowed.HasFlag(group) && AtCall.Fits(effect, isAfter, _kind, _node == AtCall.TestNode)
             ? weight
             : 0;
@@ -85,6 +89,7 @@ internal sealed class CallPoint
     public double WearOf(CallEffect effect) => effect switch
     {
         CallEffect.Freeze when SharesGroup => 0.2,
+        CallEffect.Hold or CallEffect.Suspend when _server.IsContended => 0.3,
         CallEffect.Refuse or CallEffect.Rebalance or CallEffect.Outage => 0.7,
         _ => 1.5,
     };
@@ -107,9 +112,10 @@ internal sealed class CallPoint
             CallEffect.Hang => AutoCommitMs + random.Between(500, 6_000),
             CallEffect.Rebalance => (2 * _heartbeatMs) + random.Between(500, 4_000),
             CallEffect.Refuse => 0,
+            _ when ServerFaults.Has(effect) => _server.LengthMs(effect, random),
             CallEffect.RegistryOutage => random.Between(2_000, 40_000),
             CallEffect.ClockAhead => random.Between(1_000, 120_000),
-            CallEffect.LoseResponse when _kind is ServiceCallKind.Http or ServiceCallKind.Fake => 0,
+            CallEffect.LoseResponse when AtCall.IsToDependency(_kind) => 0,
             CallEffect.LoseResponse when random.Chance(1, 3) => 100,
 
             // The other instance finishes all work meanwhile, so nothing repairs a stale write.

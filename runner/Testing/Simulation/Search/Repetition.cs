@@ -43,7 +43,7 @@ internal static class Repetition
 
     private static List<string> Told(Trial trial) =>
     [
-        .. trial.Run.Journal.Entries.Select(static entry => $"{entry}".TrimStart()),
+        .. trial.Run.Journal.Entries.Select(static entry => entry.StableText),
         trial.Key ?? "the test passed",
     ];
 

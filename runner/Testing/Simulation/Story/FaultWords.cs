@@ -8,10 +8,10 @@ namespace Testbed.Testing.Simulation;
 internal static class FaultWords
 {
     /// <param name="fault">An aimed fault.</param>
-    /// <param name="name">The name of its service.</param>
-    /// <param name="call">The words of its call.</param>
-    public static string Of(AtCall fault, string name, string call)
+    /// <param name="hit">Its call.</param>
+    public static string Of(AtCall fault, ServiceCall hit)
     {
+        var (name, call, server) = (hit.Host.Name, hit.Words, hit.Server?.Name);
         var (time, side) = (Time(fault.ForMs), fault.IsAfter ? "just after" : "just before");
         side = fault is { Call: ServiceCallKind.HttpServe, IsAfter: true }
             ? "before its response left, after"
@@ -35,6 +35,12 @@ internal static class FaultWords
                 $"{CallWords.Count(fault.Repeats + 1, "commit")} failed after {name} {call}",
             CallEffect.Fail when fault.Repeats == 0 => $"the call failed without effect when {name} {call}",
             CallEffect.Fail => $"{fault.Repeats + 1} calls in a row began to fail when {name} {call}",
+            CallEffect.Hold => $"the request was held on its way when {name} {call}",
+            CallEffect.Suspend => $"{name} froze {side} it {call}",
+            CallEffect.DropConnections => $"{server} dropped all connections {side} {name} {call}",
+            CallEffect.Restart => $"{server} restarted, which took {time}, {side} {name} {call}",
+            CallEffect.Outage when server is not null =>
+                $"{server} went down for {time} {side} {name} {call}",
             CallEffect.Outage => $"{Outage(fault)} for {time} {side} {name} {call}",
             CallEffect.Slow => $"the call took {time} when {name} {call}",
             CallEffect.Deploy => $"{name} got SIGTERM with {time} to stop {side} it {call}"

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Sim.Recording;
 
@@ -34,7 +35,16 @@ internal sealed class JournalEntry(Instant time, int node, EntryKind kind, strin
     /// <summary>The place of the record that the call stored.</summary>
     public string? Written { get; set; }
 
-    public string Text => Result is "" ? words : $"{words}: {Result ?? "no result"}";
+    /// <inheritdoc cref="DataAccess.Values"/>
+    public string Values { get; set; } = "";
+
+    /// <summary>For a hold, the calls of other connections that have used its data meanwhile.</summary>
+    public List<JournalEntry> Rivals => field ??= [];
+
+    public string Text => WithResult(Values is "" ? words : $"{words} ({Values})");
+
+    /// <summary>The line without the parts that may differ between repetitions of the run.</summary>
+    public string StableText => $"{time} s  {WithResult(words)}";
 
     public ToldLine Line => new(Number, time, Text)
     {
@@ -45,6 +55,8 @@ internal sealed class JournalEntry(Instant time, int node, EntryKind kind, strin
     };
 
     public override string ToString() => Line.ToString();
+
+    private string WithResult(string text) => Result is "" ? text : $"{text}: {Result ?? "no result"}";
 }
 
 /// <summary>Trace event: the journal has a new entry.</summary>

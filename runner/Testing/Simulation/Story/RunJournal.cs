@@ -72,6 +72,7 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
             var kind = call.Kind == ServiceCallKind.Consume ? EntryKind.Read : EntryKind.Call;
             call.Entry = Add(call.Node, kind, $"{call.Host.Name} {call.Words}", call.Cause);
             (call.Entry.Action, call.Entry.Result) = (call.Words, null);
+            call.Entry.Values = call.Access?.Values ?? "";
             call.Entry.MarksOffsets = call.Kind
                 is ServiceCallKind.Commit or ServiceCallKind.StoreOffset or ServiceCallKind.SendOffsets;
         }
@@ -114,14 +115,14 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
         Add(host, EntryKind.Group, $"was assigned {CallWords.List(partitions)}{(hasWaited ? why : "")}");
     }
 
-    public void OnAimed(AtCall fault, ServiceCall call)
+    public JournalEntry OnAimed(AtCall fault, ServiceCall call)
     {
         Tally.Faults++;
         Tally.FaultsAtWork++;
         Tally.Gaps.OnFault(call);
         Tally.Deployments += fault.Effect == CallEffect.Deploy ? 1 : 0;
         Tally.LostResponses += fault.Effect == CallEffect.LoseResponse ? 1 : 0;
-        Add(call.Node, EntryKind.Fault, FaultWords.Of(fault, call.Host.Name, call.Words), call.Cause);
+        return Add(call.Node, EntryKind.Fault, FaultWords.Of(fault, call), call.Cause);
     }
 
     public void OnStarted(ServiceHost host, bool isAgain) =>

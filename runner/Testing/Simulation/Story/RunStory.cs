@@ -100,6 +100,7 @@ internal sealed class RunStory
             .Union(before.Where(static one => one.Result is null).Take(CallsMax))
             .ToList();
         Rank([turn], 0);
+        turn.Rivals.ForEach(rival => Rank([rival], 1));
         Rank([read, .. interrupted], 1);
         Rank(own.TakeWhile(static one => one.Kind != EntryKind.Start).Where(IsWork).Take(CallsMax), 2);
         var restart = own.Find(static one => one.Kind is EntryKind.Start or EntryKind.Fault or EntryKind.End);

@@ -8,8 +8,9 @@ using Mono.Cecil;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>
-/// Finds out whether a test can reach RunProgram or SchemaRegistryUrl. Such a test runs as a rewritten copy,
-/// which shares its types with the program and has simulated HTTP clients. Other tests run as they are.
+/// Finds out whether a test can reach RunProgram, SchemaRegistryUrl or a database server. Such a test runs as
+/// a rewritten copy, which shares its types with the program and has simulated clients. Other tests run as
+/// they are.
 /// </summary>
 internal static class ProgramUse
 {
@@ -34,8 +35,9 @@ internal static class ProgramUse
         HashSet<MethodDefinition> seen = [];
         while (open.TryPop(out var next))
         {
-            if (next.Name is nameof(SimulatedCluster.RunProgram) or RegistryUrl
-                && next.DeclaringType.Name == nameof(SimulatedCluster))
+            if (next.DeclaringType.Namespace == typeof(SimulatedCluster).Namespace
+                && (next.Name is nameof(SimulatedCluster.RunProgram) or RegistryUrl
+                    || ServerProduct.All.Any(one => one.Call == next.Name)))
             {
                 return true;
             }

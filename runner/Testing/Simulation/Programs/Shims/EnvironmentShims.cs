@@ -86,12 +86,16 @@ internal static class EnvironmentShims
     public static object? Resolve(MethodBase method, object? self, object?[] arguments, string site)
     {
         var name = $"{arguments[0]}";
-        if (name is not ("" or "localhost") && name != GetHostName())
+        var entry =
+            new IPHostEntry { HostName = GetHostName(), AddressList = [IPAddress.Loopback], Aliases = [] };
+        if (ServerProduct.OfClient(site) is not null && name is not ("" or "localhost"))
+        {
+            (entry.HostName, entry.AddressList) = (name, [BridgedServers.Of(Current.Host.Run).Resolve(name)]);
+        }
+        else if (name is not ("" or "localhost") && name != GetHostName())
         {
             Refusals.Network($"Dns.{method.Name}(\"{name}\")", site);
         }
-        var entry =
-            new IPHostEntry { HostName = GetHostName(), AddressList = [IPAddress.Loopback], Aliases = [] };
         object[] forms =
             [entry, entry.AddressList, Task.FromResult(entry), Task.FromResult(entry.AddressList)];
         return Array.Find(forms, ((MethodInfo)method).ReturnType.IsInstanceOfType);

@@ -12,7 +12,7 @@ internal static class Refusals
         + "ProgramOptions.ConfigureServices, or switch it off in ProgramOptions.Settings.";
 
     [Precedes(
-        "System.Net.Sockets.Socket::.ctor|ConnectAsync",
+        "System.Net.Sockets.Socket::Send|Receive",
         "System.Net.Sockets.Tcp*|System.Net.Sockets.UdpClient::.ctor|Create",
         "System.Net.Dns::BeginGet*|BeginResolve|Resolve|GetHostBy*",
         "System.Net.WebSockets.ClientWebSocket|System.IO.Pipes.NamedPipeClientStream::Connect*",
@@ -21,8 +21,11 @@ internal static class Refusals
         "System.Net.HttpListener::Start",
         "System.Net.WebRequest|System.Net.WebClient::Create*|Download*|Upload*|Open*",
         "System.Net.Quic.*::ConnectAsync|ListenAsync")]
-    public static void Network(string member, string site) =>
-        Refuse(member, site, $"Only Kafka clients and HttpClient reach the simulated network. {UseFake}");
+    public static void Network(string member, string site) => Refuse(
+        member,
+        site,
+        "Only Kafka clients, HttpClient, Npgsql and StackExchange.Redis reach the simulated network. "
+            + UseFake);
 
     [Precedes("System.Diagnostics.Process::Start")]
     public static void OtherProcess(string member, string site) =>

@@ -9,14 +9,14 @@ using Testbed.Foundation;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>
-/// One end of the simulated TCP connection that carries one HTTP exchange. Only a ticket for each message
-/// travels over it, so the message meets all network faults, and its text stays out of the run's hash.
+/// One end of a simulated TCP connection for HTTP or to a database. Only a ticket for each message travels
+/// over it, so the message meets all network faults, and its text stays out of the run's hash.
 /// </summary>
 /// <remarks>
 /// The network reads Kafka's frames, so a ticket is a frame with an unknown API key:
 /// <code>size int32 | -1 int32 | number int32 | -1 int32</code>
 /// </remarks>
-internal sealed class HttpWire(ServiceHost host) : IConnectionHost, IConnectionSink
+internal sealed class TicketWire(ServiceHost host) : IConnectionHost, IConnectionSink
 {
     private const int TicketBytes = 16;
     private const int NumberAt = 8;
@@ -30,6 +30,11 @@ internal sealed class HttpWire(ServiceHost host) : IConnectionHost, IConnectionS
 
     /// <summary>The message to send as soon as the connection is open.</summary>
     public object? First { get; init; }
+
+    /// <summary>Gets the messages on the simulator's thread, instead of <see cref="Receive"/>.</summary>
+    public Action<object>? Handler { get; set; }
+
+    public bool IsClosed => _isClosed;
 
     public bool WasOpened => _connection is not null;
 
@@ -100,7 +105,9 @@ internal sealed class HttpWire(ServiceHost host) : IConnectionHost, IConnectionS
         Deliver(reason);
     }
 
-    private void Deliver(object message) => host.Process.Spawn(() => _inbox.Writer.TryWrite(message));
+    private void Deliver(object message) => (Handler ?? Queue)(message);
+
+    private void Queue(object message) => host.Process.Spawn(() => _inbox.Writer.TryWrite(message));
 
     private sealed class InTransit
     {

@@ -1,0 +1,40 @@
+using System.Net.Sockets;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>One whole request of a client. Each protocol derives its own type.</summary>
+internal abstract class BridgedRequest
+{
+    /// <summary>Null for a request that is no call, such as a login or a ping. No fault aims at it.</summary>
+    public DataAccess? Access { get; init; }
+
+    /// <summary>Not null if the request must fail the run. Completes "billing ...".</summary>
+    public string? Refusal { get; init; }
+
+    /// <summary>The call that the socket has begun for <see cref="Access"/>.</summary>
+    public ServiceCall? Call { get; set; }
+}
+
+/// <summary>Cuts the bytes of one connection into requests. Runs on the client's fiber.</summary>
+internal interface IRequestFramer
+{
+    /// <summary>Called after each write until it returns null. Takes the next whole request.</summary>
+    BridgedRequest? Take(ByteQueue bytes);
+}
+
+/// <summary>The first message of a connection.</summary>
+/// <param name="Client">The process that connects.</param>
+internal sealed record BridgedHello(ServiceHost Client)
+{
+    /// <summary>Set by the server when it accepts the connection.</summary>
+    public BridgedSession? Session { get; set; }
+}
+
+/// <summary>Bytes for the client. The first, empty one accepts the connection.</summary>
+/// <param name="Bytes">The bytes.</param>
+/// <param name="Call">The call that ends with them, if any.</param>
+/// <param name="Result">See <see cref="ServiceCall.End"/>.</param>
+internal sealed record BridgedResponse(byte[] Bytes, ServiceCall? Call, string Result);
+
+/// <summary>The server's last message. The error is Success if it has closed in order.</summary>
+internal sealed record BridgedEnd(SocketError Error);

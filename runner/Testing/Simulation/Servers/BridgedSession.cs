@@ -1,0 +1,173 @@
+using System.Collections.Generic;
+using System.Net.Sockets;
+using Testbed.Foundation;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// The server's end of one simulated connection. Passes on one request at a time, and carries out the faults
+/// that are aimed at it. All members run on the simulator's thread.
+/// </summary>
+internal abstract class BridgedSession(BridgedServer server, BridgedPeer peer)
+{
+    private const int KeepAliveMs = 30_000;    // Linux needs over two hours by default
+    private const int SilenceMs = 110_000;     // longer than the timeouts of clients
+    private const int WorkMicrosecondsMax = 3_000;
+
+    private readonly Queue<BridgedRequest> _requests = [];
+    private BridgedRequest? _current;    // from its turn until its response
+    private bool _isClientClosed;
+
+    /// <inheritdoc cref="BridgedPeer.Number"/>
+    public int Number => peer.Number;
+
+    public ServiceHost Client => peer.Client;
+
+    /// <summary>True if the client is gone, and the session has not ended yet.</summary>
+    public bool IsOrphan { get; private set; }
+
+    public bool HasEnded { get; private set; }
+
+    /// <summary>The request whose turn has come, but that the real server has not got yet.</summary>
+    protected BridgedRequest? Delayed { get; private set; }
+
+    /// <summary>Called with a list of requests, or with the reason why the connection has closed.</summary>
+    public void OnMessage(object message)
+    {
+        if (message is List<BridgedRequest> requests)
+        {
+            requests.ForEach(_requests.Enqueue);
+        }
+        else
+        {
+            (_isClientClosed, IsOrphan) = (true, true);
+            server.After(0, OnClientClosed);
+        }
+        Next();
+    }
+
+    /// <summary>After a power cut or in a partition, no packet tells the server.</summary>
+    public void OnClientGone()
+    {
+        if (!IsOrphan && !HasEnded && !server.Host.Process.IsOver)
+        {
+            IsOrphan = true;
+            server.After(KeepAliveMs, () => OnMessage(CloseReason.Timeout));
+        }
+    }
+
+    /// <summary>Ends the session as the server does when it shuts down.</summary>
+    public virtual void Terminate() => End();
+
+    /// <summary>Closes the connection. A request that has no response yet gets none.</summary>
+    public void End(SocketError error = SocketError.Success)
+    {
+        if (!HasEnded)
+        {
+            (HasEnded, Delayed) = (true, null);
+            server.Sessions.Remove(this);
+            peer.Wire.Send(new BridgedEnd(error));
+            OnEnded();
+        }
+    }
+
+    /// <summary>Gives the request to the real server. Call <see cref="Respond"/> now or later.</summary>
+    protected abstract void Execute(BridgedRequest request);
+
+    /// <summary>Responds with an error that the real server could give, and without any effect.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="how">Error or Throttled.</param>
+    protected abstract void Fail(BridgedRequest request, CallFailure how);
+
+    /// <summary>Called once. Closes the real connection, and returns when its locks are free.</summary>
+    protected abstract void OnEnded();
+
+    /// <summary>
+    /// Called when the server learns that the client has closed. The session ends after its last request.
+    /// A protocol whose server notices a close while a request waits can end it here.
+    /// </summary>
+    protected virtual void OnClientClosed()
+    {
+    }
+
+    /// <summary>Sends bytes that end no request, such as a notification.</summary>
+    protected void Push(byte[] bytes) => peer.Wire.Send(new BridgedResponse(bytes, null, ""));
+
+    /// <summary>Ends the current request, also a <see cref="Delayed"/> one.</summary>
+    /// <param name="request">That request.</param>
+    /// <param name="bytes">The response.</param>
+    /// <param name="result">A few words for the story, which must be equal in each repetition.</param>
+    protected void Respond(BridgedRequest request, byte[] bytes, string result = "")
+    {
+        Invariant.Assert(request == _current);
+        (_current, Delayed) = (null, null);
+        if (request.Call is { } call)
+        {
+            server.Host.Run.Races.OnAnswered(call, result);
+        }
+        if (request.Call is { LosesResponse: true })
+        {
+            End(SocketError.ConnectionReset);
+            return;
+        }
+        peer.Wire.Send(new BridgedResponse(bytes, request.Call, result));
+        Next();
+    }
+
+    private void Next()
+    {
+        if (_current is not null || HasEnded)
+        {
+            return;
+        }
+        if (!_requests.TryDequeue(out var request))
+        {
+            if (_isClientClosed)
+            {
+                server.After(0, () => End());
+            }
+            return;
+        }
+        _current = Delayed = request;
+        var workMs = server.Random("server work").Below(WorkMicrosecondsMax) / 1e3;
+        var faultMs = request.Call switch
+        {
+            { Failure.How: CallFailure.TimedOut } => SilenceMs,
+            { Failure: { } failure } => failure.After.TotalMilliseconds,
+            _ => request.Call?.DelayMs ?? 0,
+        };
+        if (request.Call?.Hold is { IsOver: false } hold)
+        {
+            hold.Ended += () => server.After(workMs, () => Begin(request));
+        }
+        else
+        {
+            server.After(workMs + faultMs, () => Begin(request));
+        }
+    }
+
+    private void Begin(BridgedRequest request)
+    {
+        if (Delayed != request)
+        {
+            return;
+        }
+        Delayed = null;
+        switch (request.Call?.Failure?.How)
+        {
+            case null:
+                Execute(request);
+                break;
+            case CallFailure.Refused or CallFailure.TimedOut:
+                End(SocketError.ConnectionReset);
+                break;
+            case CallFailure.Unavailable:
+                Terminate();
+                break;
+            case { } how:
+                Fail(request, how);
+                break;
+        }
+    }
+}

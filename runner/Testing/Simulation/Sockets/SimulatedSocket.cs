@@ -1,0 +1,235 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Net;
+using System.Net.Sockets;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Foundation;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>A program's end of a connection to a bridged server. It reports requests as calls.</summary>
+/// <param name="host">The program.</param>
+/// <param name="product">The product whose client library has created the socket.</param>
+internal sealed class SimulatedSocket(ServiceHost host, ServerProduct product)
+{
+    private const long KernelConnectMs = 127_000;    // Linux gives up after six repeated SYNs
+
+    private readonly ByteQueue _received = new();
+    private readonly ByteQueue _unframed = new();
+    private readonly Queue<object> _arrived = [];
+    private readonly List<ServiceCall> _calls = [];    // those without a response
+    private readonly BridgedHello _hello = new(host);
+    private TaskCompletionSource _changed = new();
+    private BridgedServer? _server;
+    private IRequestFramer? _framer;
+    private TicketWire? _wire;
+    private bool _wasOpened;
+    private bool _hasEnded;
+    private bool _isDelivering;
+
+    /// <summary>The values of the socket's properties, by name.</summary>
+    public Dictionary<string, object?> Properties { get; } = new()
+    {
+        [nameof(Socket.Blocking)] = true,
+        [nameof(Socket.ReceiveTimeout)] = 0,
+        [nameof(Socket.SendTimeout)] = 0,
+        [nameof(Socket.ReceiveBufferSize)] = ushort.MaxValue + 1,
+        [nameof(Socket.SendBufferSize)] = ushort.MaxValue + 1,
+        [nameof(Socket.ProtocolType)] = ProtocolType.Tcp,
+        [nameof(Socket.AddressFamily)] = AddressFamily.InterNetwork,
+        [nameof(Socket.SocketType)] = SocketType.Stream,
+        [nameof(Socket.LocalEndPoint)] = new IPEndPoint(IPAddress.Loopback, 0),
+        [nameof(Socket.RemoteEndPoint)] = null,
+    };
+
+    /// <summary>Why the connection has failed; Success if it is open, or was closed in order.</summary>
+    public SocketError Error { get; private set; }
+
+    public int Available => _received.Count;
+
+    public bool IsConnected => _wasOpened && !_hasEnded;
+
+    public bool IsReadable => Available > 0 || _hasEnded;
+
+    private bool HasConnectEnded => _wasOpened || _hasEnded;
+
+    /// <summary>Returns 0, so that it can complete a SocketAsyncEventArgs.</summary>
+    public async Task<int> Connect(EndPoint to, CancellationToken cancellation)
+    {
+        host.Process.Enter();
+        var servers = BridgedServers.Of(host.Run);
+        var address = servers.AddressOf(to, product);
+        _server = servers.Find(address, product);
+        if (_server is null)
+        {
+            Refusals.Fail($"connected to {product.Name} at {address}, but the test has no server there. "
+                + $"Add this line to the test:\n\n    cluster.{product.Call}(\"{address}\");\n");
+        }
+        (Properties[nameof(Socket.RemoteEndPoint)], _framer) = (to, _server.NewFramer());
+        _wire = new TicketWire(host) { First = _hello, Handler = Queue };
+        host.Process.Ended += OnGone;
+        var shard = host.Process.Shard;
+        shard.Network.Connect(_server.Listener, _wire, 0, shard.Now.PlusMs(KernelConnectMs));
+        while (!HasConnectEnded)
+        {
+            await _changed.Task.WaitAsync(cancellation);
+        }
+        return _wasOpened ? 0 : throw new SocketException((int)Error);
+    }
+
+    /// <summary>Blocks the fiber. Returns false after the timeout, which is negative for none.</summary>
+    public bool WaitForConnect(long timeoutMs) => host.Process.WaitUntil(() => HasConnectEnded, timeoutMs);
+
+    /// <inheritdoc cref="WaitForConnect"/>
+    public bool WaitForBytes(long timeoutMs) => host.Process.WaitUntil(() => IsReadable, timeoutMs);
+
+    public int Write(ReadOnlySpan<byte> bytes)
+    {
+        host.Process.Enter();
+        if (Error != SocketError.Success || !_wasOpened)
+        {
+            throw Failure(_wasOpened ? Error : SocketError.NotConnected);
+        }
+        _unframed.Add(bytes);
+        List<BridgedRequest> requests = [];
+        while (!_hasEnded && _framer!.Take(_unframed) is { } request)
+        {
+            if (request.Refusal is { } words)
+            {
+                Refusals.Fail(words);
+            }
+            request.Call = request.Access is { } access ? Begin(access) : null;
+            requests.Add(request);
+        }
+        if (requests.Count > 0)
+        {
+            _wire!.Send(requests);
+        }
+        return bytes.Length;
+    }
+
+    public int Read(Span<byte> buffer) =>
+        WaitForBytes(Properties[nameof(Socket.ReceiveTimeout)] is int ms and > 0 ? ms : -1)
+            ? Take(buffer)
+            : throw Failure(SocketError.TimedOut);
+
+    public async Task<int> Read(Memory<byte> buffer, CancellationToken cancellation)
+    {
+        host.Process.Enter();
+        cancellation.ThrowIfCancellationRequested();
+        while (!IsReadable)
+        {
+            await _changed.Task.WaitAsync(cancellation);
+        }
+        return Take(buffer.Span);
+    }
+
+    public void Close()
+    {
+        if (host.Calls.IsLive && host.Process.Scheduler.IsUnderControl && !_hasEnded)
+        {
+            Queue(new BridgedEnd(SocketError.OperationAborted));
+        }
+    }
+
+    private static IOException Failure(SocketError error)
+    {
+        var cause = new SocketException((int)error);
+        return new IOException($"The transport connection has failed: {error}.", cause);
+    }
+
+    private ServiceCall Begin(DataAccess access)
+    {
+        var kind = access.IsCommit ? ServiceCallKind.ServerCommit : ServiceCallKind.ServerCommand;
+        var call = new ServiceCall(host, kind, access.Target, access.Words)
+        {
+            Access = access, Server = _server, MayFail = access.MayFail,
+        };
+        host.Run.Races.OnBegun(call, access);
+        host.Calls.Begin(call);
+        if (_hasEnded)
+        {
+            call.End(ServiceCall.NoResponse);
+        }
+        else
+        {
+            _calls.Add(call);
+        }
+        return call;
+    }
+
+    private int Take(Span<byte> buffer)
+    {
+        if (Available == 0 && Error != SocketError.Success)
+        {
+            throw Failure(Error);
+        }
+        var bytes = _received.Take(Math.Min(Available, buffer.Length));
+        bytes.CopyTo(buffer);
+        return bytes.Length;
+    }
+
+    private void Queue(object message) => host.Process.Spawn(() => Deliver(message));
+
+    /// <summary>A fault may hold up the end of a call. Later responses must not overtake it.</summary>
+    private void Deliver(object message)
+    {
+        _arrived.Enqueue(message);
+        if (_isDelivering)
+        {
+            return;
+        }
+        _isDelivering = true;
+        while (!_hasEnded && _arrived.TryDequeue(out var next))
+        {
+            if (next is BridgedResponse response)
+            {
+                Receive(response);
+            }
+            else
+            {
+                End(next switch
+                {
+                    BridgedEnd end => end.Error,
+                    CloseReason.Timeout => SocketError.TimedOut,
+                    _ => _wasOpened ? SocketError.ConnectionReset : SocketError.ConnectionRefused,
+                });
+            }
+        }
+        _isDelivering = false;
+        (var changed, _changed) = (_changed, new());
+        changed.SetResult();
+    }
+
+    private void Receive(BridgedResponse response)
+    {
+        if (response.Call is { } call && _calls.Remove(call))
+        {
+            call.End(response.Result);
+        }
+        _received.Add(response.Bytes);
+        _wasOpened = true;
+    }
+
+    private void End(SocketError error)
+    {
+        // A service may end when a fault has cost it a connection, also if that was no everyday fault.
+        var isPlainClose = error == SocketError.OperationAborted && _wasOpened && _calls.Count == 0;
+        if (!isPlainClose && error != SocketError.Success && host.Run.Journal.Tally.Faults > 0)
+        {
+            host.Run.Aimed.Failing.OnTrouble(host.Process.Shard.Id.Node.Value, 0);
+        }
+        (_hasEnded, Error) = (true, error);
+        _wire?.Close();
+        host.Process.Ended -= OnGone;
+        OnGone();
+        ServiceCall[] unanswered = [.. _calls];
+        _calls.Clear();
+        Array.ForEach(unanswered, static call => call.End(ServiceCall.NoResponse));
+    }
+
+    private void OnGone() => _hello.Session?.OnClientGone();
+}
