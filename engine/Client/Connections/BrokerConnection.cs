@@ -206,6 +206,11 @@ public sealed class BrokerConnection : IConnectionHost, IChannelOwner, IDeadline
             WakeAt(ThrottledUntil);
             return;
         }
+        if (IsReady && _options.IsAdmitted?.Invoke(Address) == false)
+        {
+            _channel!.Close(CloseReason.Reset);
+            return;
+        }
         _setup?.RenewIfDue();
         while (IsReady && _channel!.HasRoom && _waiting.TryDequeue(out var request))
         {

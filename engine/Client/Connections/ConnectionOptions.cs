@@ -55,4 +55,7 @@ public sealed record ConnectionOptions
 
     /// <summary>Learns whether each attempt to connect has succeeded.</summary>
     internal Action<NetworkAddress, bool>? OnConnect { get; init; }
+
+    /// <summary>Asked before requests are sent. False resets the connection instead.</summary>
+    internal Func<NetworkAddress, bool>? IsAdmitted { get; init; }
 }

@@ -1,5 +1,7 @@
 using System;
+using System.Collections.Generic;
 using System.Reflection;
+using System.Threading;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 
@@ -69,6 +71,40 @@ public static class KafkaUses
         producer.OAuthBearerSetTokenFailure("expired");
         producer.Poll(Limit);
         return $"{seen}";
+    }
+
+    /// <summary>Tokens last 25 s. The provider fails from the second to the third refresh.</summary>
+    public static string RefreshedTokens()
+    {
+        var config = new ProducerConfig
+        {
+            SecurityProtocol = SecurityProtocol.SaslSsl, SaslMechanism = SaslMechanism.OAuthBearer,
+        };
+        var (start, seen) = (DateTimeOffset.UtcNow, new List<string>());
+        using var producer = new ProducerBuilder<int, int>(config)
+            .SetOAuthBearerTokenRefreshHandler((client, _) =>
+            {
+                Note("refresh");
+                if (seen.Count is 1 or > 4)
+                {
+                    var end = DateTimeOffset.UtcNow.AddSeconds(25);
+                    client.OAuthBearerSetToken("token", end.ToUnixTimeMilliseconds(), "me");
+                }
+                else
+                {
+                    client.OAuthBearerSetTokenFailure("down");
+                }
+            })
+            .Build();
+        for (var index = 0; index < 2; index++)
+        {
+            Thread.Sleep(TimeSpan.FromSeconds(index == 0 ? 22 : 4));
+            producer.Produce("t", new(), report => Note($"{report.Error.Code}"));
+        }
+        producer.Flush();
+        return string.Join(", ", seen);
+
+        void Note(string words) => seen.Add($"{words} {(DateTimeOffset.UtcNow - start).Seconds / 10 * 10}");
     }
 
     private static string ReadFirst()

@@ -17,7 +17,7 @@ public sealed class DialogueTests(RealDialogues real) : IClassFixture<RealDialog
     [
         .. ProducerDialogues.All, .. ConsumerDialogues.All, .. OffsetDialogues.All, .. GroupDialogues.All,
         .. TransactionDialogues.All, .. AdminDialogues.All, .. SettingDialogues.All,
-        .. TimingDialogues.All,
+        .. TimingDialogues.All, .. TroubleDialogues.All,
     ]);
 
     [Theory]

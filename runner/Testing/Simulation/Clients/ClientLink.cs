@@ -17,7 +17,10 @@ internal sealed class ClientLink
         (Host, Settings, IsOfProgram) = (host, settings, isOfProgram);
         Handlers = new HandlerQueue(Process);
         Notices = new ClientNotices(this);
-        Cluster = new ClusterClient(Shard, settings.Cluster(host.Run.Bootstrap, Notices.OnConnect));
+        Terms = host.Calls.IsOfTest ? new ClientTerms() : ClientTerms.Of(host.Run);
+        Login = new ClientLogin(this);
+        var hooks = new ConnectionOptions { OnConnect = Notices.OnConnect, IsAdmitted = Login.IsAccepted };
+        Cluster = new ClusterClient(Shard, settings.Cluster(host.Run.Bootstrap, hooks));
         Name = $"{Cluster.Options.Connections.ClientId}#{Type}-{host.NextClientNumber()}";
     }
 
@@ -38,6 +41,10 @@ internal sealed class ClientLink
     public HandlerQueue Handlers { get; }
 
     public ClientNotices Notices { get; }
+
+    public ClientTerms Terms { get; }
+
+    public ClientLogin Login { get; }
 
     public ServiceProcess Process => Host.Process;
 

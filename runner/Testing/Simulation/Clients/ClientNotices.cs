@@ -13,6 +13,7 @@ internal sealed class ClientNotices(ClientLink link)
     private const long RepeatMs = 30_000;    // librdkafka suppresses an identical error for this long
 
     private readonly Dictionary<NetworkAddress, Instant> _reportedAt = [];    // of the brokers that are down
+    private readonly Dictionary<NetworkAddress, Instant> _refusedAt = [];     // of those that refuse logins
     private Action<Error>? _onError;
     private Action<LogMessage>? _onLog;
 
@@ -73,17 +74,27 @@ internal sealed class ClientNotices(ClientLink link)
             _reportedAt.Remove(broker);
             return;
         }
-        var wasDown = _reportedAt.TryGetValue(broker, out var at);
-        if (wasDown && link.Shard.Now.MsSince(at) < RepeatMs)
+        ReportDown(_reportedAt, broker, Errors.Of(ErrorCode.Local_Transport, $"Connect to {broker} failed"));
+    }
+
+    public void OnLoginRefused(NetworkAddress broker) => ReportDown(
+        _refusedAt,
+        broker,
+        Errors.Of(ErrorCode.Local_Authentication, "SASL authentication error: the credential has expired"));
+
+    private void ReportDown(
+        Dictionary<NetworkAddress, Instant> reportedAt, NetworkAddress broker, Error error)
+    {
+        if (reportedAt.TryGetValue(broker, out var at) && link.Shard.Now.MsSince(at) < RepeatMs)
         {
             return;
         }
-        _reportedAt[broker] = link.Shard.Now;
-        var words = $"{broker}: Connect to {broker} failed";
+        reportedAt[broker] = link.Shard.Now;
+        var words = $"{broker}: {error.Reason}";
         Log(SyslogLevel.Error, "FAIL", words);
-        Report(Errors.Of(ErrorCode.Local_Transport, words));
+        Report(Errors.Of(error.Code, words));
         var all = link.Cluster.Options.Bootstrap;
-        if (all.All(_reportedAt.ContainsKey))
+        if (all.All(reportedAt.ContainsKey))
         {
             Report(Errors.Of(ErrorCode.Local_AllBrokersDown, $"{all.Count}/{all.Count} brokers are down"));
         }

@@ -39,7 +39,6 @@ internal abstract class SimulatedClient(ClientLink link, SimulatedClient? owner)
         return brokers.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries).Length;
     }
 
-    /// <summary>Only checks the arguments, because a simulated client does not log in.</summary>
     public void SetSaslCredentials(string username, string password)
     {
         link.Enter();
@@ -47,6 +46,7 @@ internal abstract class SimulatedClient(ClientLink link, SimulatedClient? owner)
         {
             throw Errors.Invalid("Username and password are required");
         }
+        link.Login.SetPassword(password);
     }
 
     /// <summary>Neither flushes, commits nor leaves a group, as in Confluent.Kafka.</summary>

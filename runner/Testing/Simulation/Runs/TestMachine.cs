@@ -111,6 +111,9 @@ internal sealed class TestMachine
         });
     }
 
+    /// <summary>Completes when the inputs that the test has given for the topic so far are stored.</summary>
+    public Task FeedOf(string topic) => _feeds.GetValueOrDefault(topic, Task.CompletedTask);
+
     public List<ConsumeResult<TKey, TValue>> Read<TKey, TValue>(string topic) => Call(host =>
     {
         var records = new List<ConsumeResult<TKey, TValue>>();

@@ -125,6 +125,18 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
         return Add(call.Node, EntryKind.Fault, FaultWords.Of(fault, call), call.Cause);
     }
 
+    /// <summary>Tells a call of <see cref="ClusterTroubles"/>.</summary>
+    public void OnTrouble(string words) => Add(AtCall.TestNode, EntryKind.Fault, $"the test {words}");
+
+    /// <summary>A new topic with the name of a deleted one has other records at the same offsets.</summary>
+    public void ForgetReads(string topic)
+    {
+        _read.RemoveWhere(one => IsOfTopic(one.Place));
+        Inputs.RemoveAll(IsOfTopic);
+
+        bool IsOfTopic(string place) => place[..place.LastIndexOf('-')] == topic;
+    }
+
     public void OnStarted(ServiceHost host, bool isAgain) =>
         Add(host, EntryKind.Start, isAgain ? "started again" : "started");
 

@@ -18,6 +18,13 @@ internal sealed class SimulatedAdminBuilder(
         _ = new RdKafkaProducerSettings(settings);    // librdkafka checks an admin client as a producer
         var admin = new SimulatedAdmin(new ClientLink(host, settings, IsOfProgram), owner: null);
         admin.Link.Notices.Start<IAdminClient>(admin, ErrorHandler, LogHandler, StatisticsHandler);
+        if (OAuthBearerTokenRefreshHandler is { } refresh)
+        {
+            IProducer<Null, Null>? inner = null;
+            admin.Link.Login.Start(
+                admin,
+                (it, given) => refresh(inner ??= SimulatedProducerBuilder<Null, Null>.Inside(it), given));
+        }
         return admin;
     }
 }

@@ -32,6 +32,7 @@ internal sealed class SimulatedConsumerBuilder<TKey, TValue>(
         consumer =
             new SimulatedConsumer<TKey, TValue>(new ConsumerSession(link, settings, handlers), keys, values);
         link.Notices.Start(consumer, ErrorHandler, LogHandler, StatisticsHandler);
+        link.Login.Start(consumer, OAuthBearerTokenRefreshHandler);
         keys.Attach(link);
         values.Attach(link);
         return consumer;

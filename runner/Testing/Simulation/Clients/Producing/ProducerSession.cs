@@ -57,7 +57,7 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
         var record = outgoing.Record;
         var sizeBytes = RecordOverheadBytes + (record.Key?.Length ?? 0) + outgoing.ValueBytes
             + record.Headers.ToArray().Sum(static one => one.Key.Length + (one.Value?.Length ?? 0) + 2);
-        var isFull = _queueLength >= Settings.QueueLengthMax
+        var isFull = _queueLength >= Math.Min(Settings.QueueLengthMax, Link.Terms.QueueLengthMax)
             || _queuedBytes + outgoing.ValueBytes > Settings.QueueBytesMax;
         var refusal = Transactions.Refusal
             ?? (sizeBytes > Settings.Sending.RequestBytesMax ? Errors.Of(ErrorCode.MsgSizeTooLarge)

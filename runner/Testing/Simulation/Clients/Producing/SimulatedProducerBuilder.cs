@@ -32,11 +32,21 @@ internal sealed class SimulatedProducerBuilder<TKey, TValue>(
         return builder.Build(() => session, owner, new SerdeBuilders(given, builder.Config));
     }
 
+    /// <summary>Builds the producer that Confluent.Kafka passes to an admin client's token handler.</summary>
+    public static IProducer<TKey, TValue> Inside(SimulatedClient admin)
+    {
+        var link = admin.Link;
+        var builder = new SimulatedProducerBuilder<TKey, TValue>(link.Host, link.Settings.Given);
+        var session = new ProducerSession(link, new RdKafkaProducerSettings(link.Settings), static _ => null);
+        return builder.Build(() => session, admin, new SerdeBuilders(builder, builder.Config));
+    }
+
     public override IProducer<TKey, TValue> Build()
     {
         var producer = Build(NewSession, owner: null, new SerdeBuilders(this, Config));
         producer.Link.Notices.Start<IProducer<TKey, TValue>>(
             producer, ErrorHandler, LogHandler, StatisticsHandler);
+        producer.Link.Login.Start<IProducer<TKey, TValue>>(producer, OAuthBearerTokenRefreshHandler);
         return producer;
     }
 

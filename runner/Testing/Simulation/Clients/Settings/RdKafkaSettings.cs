@@ -69,8 +69,7 @@ internal sealed class RdKafkaSettings
             : throw new ArgumentException($"Use all, none, or a list of {string.Join(", ", known)}.", name);
     }
 
-    public ClusterOptions Cluster(
-        IReadOnlyList<NetworkAddress> bootstrap, Action<NetworkAddress, bool> onConnect) => new()
+    public ClusterOptions Cluster(IReadOnlyList<NetworkAddress> bootstrap, ConnectionOptions hooks) => new()
     {
         Bootstrap = bootstrap,
         AllowAutoTopicCreation = Flag("allow.auto.create.topics", Kind != ClientKind.Consumer),
@@ -80,8 +79,7 @@ internal sealed class RdKafkaSettings
         MetadataMaxAgeMs = Number("topic.metadata.refresh.interval.ms", 300_000) is > 0 and var ms
             ? ms
             : 900_000,
-        Connections =
-            new ConnectionOptions { ClientId = Text("client.id") ?? "rdkafka", OnConnect = onConnect },
+        Connections = hooks with { ClientId = Text("client.id") ?? "rdkafka" },
     };
 }
 

@@ -59,19 +59,20 @@ internal static class ClientExtensionShims
         IDictionary<string, string>? extensions)
     {
         ArgumentNullException.ThrowIfNull(token);
-        if (lifetimeMs <= WithOAuth(client).Shard.WallMs || extensions?.ContainsKey("auth") == true)
+        var link = WithOAuth(client);
+        if (lifetimeMs <= link.Shard.WallMs || extensions?.ContainsKey("auth") == true)
         {
             throw Errors.Invalid(
                 $"The token of {principal} has expired, or has the reserved extension `auth`.");
         }
+        link.Login.SetToken(token, lifetimeMs - link.Shard.WallMs);
     }
 
     [Replaces(typeof(ClientExtensions))]
     public static void OAuthBearerSetTokenFailure(IClient client, string error)
     {
         ArgumentException.ThrowIfNullOrEmpty(error);
-        WithOAuth(client).Notices.Report(
-            Errors.Of(ErrorCode.Local_Authentication, $"Failed to acquire SASL OAUTHBEARER token: {error}"));
+        WithOAuth(client).Login.OnRefreshFailed(error);
     }
 
     [Replaces(typeof(Handle))]
@@ -83,8 +84,7 @@ internal static class ClientExtensionShims
     {
         var link = SimulatedClient.OwnerOf(client.Handle).Link;
         link.Enter();
-        return link.Settings.Text("sasl.mechanism") == "OAUTHBEARER"
-            && link.Settings.Word("security.protocol") is "sasl_ssl" or "sasl_plaintext"
+        return link.Login.UsesOAuth
             ? link
             : throw Errors.Exception(
                 ErrorCode.Local_State, "The client is not configured for SASL/OAUTHBEARER.");

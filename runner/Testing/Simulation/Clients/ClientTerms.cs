@@ -1,0 +1,17 @@
+using System.Collections.Generic;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>The limits that a test has set for the clients of its services.</summary>
+internal sealed class ClientTerms
+{
+    public int QueueLengthMax { get; set; } = int.MaxValue;
+
+    /// <summary>The passwords and tokens that the brokers refuse.</summary>
+    public HashSet<string> ExpiredSecrets { get; } = [];
+
+    /// <summary>False by default, because a refresh handler may call a server that the test lacks.</summary>
+    public bool RequiresTokens { get; set; }
+
+    public static ClientTerms Of(ScenarioRun run) => run.Part(static () => new ClientTerms());
+}

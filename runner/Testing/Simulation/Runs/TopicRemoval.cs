@@ -1,0 +1,54 @@
+using System;
+using System.Linq;
+using System.Threading.Tasks;
+using Confluent.Kafka;
+using Offset = Confluent.Kafka.Offset;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Deletes a topic or its records for the test, and retries while faults hit the brokers.</summary>
+internal sealed class TopicRemoval(TestMachine machine, string topic)
+{
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+
+    private ScenarioRun Run => machine.Host.Run;
+
+    public void DeleteTopic()
+    {
+        Repeat(admin => Run.HasTopic(topic) ? admin.DeleteTopicsAsync([topic]) : Task.CompletedTask);
+        Run.Journal.OnTrouble($"deleted the topic {topic}");
+        Run.Journal.ForgetReads(topic);
+    }
+
+    public void ExpireRecords()
+    {
+        Repeat(admin => admin.DeleteRecordsAsync(Enumerable.Range(0, Run.PartitionCount(topic))
+            .Select(index => new TopicPartitionOffset(topic, index, Offset.End))));
+        Run.Journal.OnTrouble($"let the records of {topic} expire");
+    }
+
+    private void Repeat(Func<IAdminClient, Task> call)
+    {
+        if (!Run.HasTopic(topic))
+        {
+            throw new InvalidOperationException($"The topic {topic} does not exist; create it first.");
+        }
+        machine.SetUp(async host =>
+        {
+            await machine.FeedOf(topic);
+            using var admin = host.AdminClient([]);
+            while (true)
+            {
+                try
+                {
+                    await call(admin);
+                    return true;
+                }
+                catch (KafkaException)
+                {
+                    await Task.Delay(RetryPause, host.Time);
+                }
+            }
+        });
+    }
+}
