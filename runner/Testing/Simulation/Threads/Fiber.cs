@@ -31,6 +31,7 @@ internal sealed class Fiber
     private Action? _body;                 // null once started, and for a thread pool item
     private volatile Thread? _thread;
     private volatile bool _hasEnded;
+    private volatile bool _awaitsServer;
 
     /// <param name="process">The process that the code belongs to.</param>
     /// <param name="body">The code; null for an item that the code has queued to the thread pool.</param>
@@ -116,6 +117,21 @@ internal sealed class Fiber
         }
     }
 
+    /// <summary>Like <see cref="Outside"/>, for a wait that has its own limit, and so is no hang.</summary>
+    public static T AwaitServer<T>(Func<T> code)
+    {
+        var fiber = Current;
+        fiber?._awaitsServer = true;
+        try
+        {
+            return Outside(code);
+        }
+        finally
+        {
+            fiber?._awaitsServer = false;
+        }
+    }
+
     /// <summary>Lets the fiber run until it yields or ends. Returns why it did neither, or null.</summary>
     public string? Run()
     {
@@ -159,7 +175,7 @@ internal sealed class Fiber
             && !(IsPooled && HasEnded))
         {
             var isAsleep = IsAsleep;
-            if (Debugger.IsAttached || !patience.Poll(isIdle: false))
+            if (Debugger.IsAttached || _awaitsServer || !patience.Poll(isIdle: false))
             {
                 continue;
             }

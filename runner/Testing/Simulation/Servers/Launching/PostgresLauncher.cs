@@ -24,6 +24,9 @@ internal static class PostgresLauncher
         // Background work and parallel plans would change the order of rows.
         "autovacuum=off", "max_parallel_workers_per_gather=0", "jit=off",
 
+        // The bridge finds deadlocks in virtual time.
+        "deadlock_timeout=24d",
+
         // This level leaves out the errors of statements.
         "log_min_messages=log", "log_checkpoints=off",
     ];

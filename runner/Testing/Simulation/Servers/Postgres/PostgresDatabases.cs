@@ -1,0 +1,103 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>The databases of one simulated server. Each is created when it is first used.</summary>
+/// <param name="real">The real server.</param>
+/// <param name="startMicroseconds">The time that the schemas see.</param>
+internal sealed class PostgresDatabases(RealPostgres real, long startMicroseconds) : IDisposable
+{
+    /// <summary>Stands for each database that the test has not named.</summary>
+    public const string Any = "";
+
+    private const string Maintenance = "postgres";
+    private const string StandIn = "testbed_unnamed";    // for the test, until a program has connected
+
+    private readonly Dictionary<string, Schema> _schemas = [];
+    private readonly OrderedDictionary<string, PostgresDatabase> _open = [];
+
+    /// <summary>True once a program may have created or dropped a database.</summary>
+    public bool MayHaveChanged { get; set; }
+
+    /// <summary>Gives a database its first content. Throws now if the server refuses the schema.</summary>
+    public void Declare(string name, string sql)
+    {
+        if (_schemas.ContainsKey(name) || _open.ContainsKey(name))
+        {
+            throw new InvalidOperationException("UsePostgres has been called for this address, or its database "
+                + "is in use. Call it once for each database, as \"db:5432/shop\", before time passes.");
+        }
+
+        // A template keeps neither roles nor the settings of a database.
+        var isCopied = SqlText.Of(sql).Statements.All(static one => one.ServerWidePart is null);
+        _schemas[name] = new Schema(real.TemplateOf(isCopied ? sql : "", startMicroseconds), sql, isCopied);
+        if (name != Any)
+        {
+            Open(name);
+        }
+    }
+
+    /// <summary>Returns the database, also if a program has dropped it since.</summary>
+    public PostgresDatabase Open(string name)
+    {
+        var realName = real.RealName(name);
+        var id = MayHaveChanged ? real.IdOf(realName) : null;
+        if (_open.TryGetValue(name, out var known) && (id is null || id == known.Id))
+        {
+            return known;
+        }
+        var schema = _schemas.GetValueOrDefault(name) ?? _schemas.GetValueOrDefault(Any)
+            ?? new Schema(real.TemplateOf("", startMicroseconds), "", IsCopied: true);
+        if (id is null)
+        {
+            real.Create(realName, schema.Template);
+        }
+        _open[name] = new PostgresDatabase(real, realName) { Id = id ?? real.IdOf(realName) };
+        if (id is not null || !schema.IsCopied || schema.Additions.Count > 0)
+        {
+            using var author = real.Connect(realName, null, "testbed.now", $"{startMicroseconds}");
+            var needsSchema = id is null ? !schema.IsCopied : RealPostgres.TryAdapt(author) && known is null;
+            RealPostgres.RunScript(author, needsSchema ? schema.Sql : "");
+            schema.Additions.Where(_ => known is null).ToList().ForEach(addition => addition(author));
+        }
+        return _open[name];
+    }
+
+    /// <summary>Runs SQL of the test in the database that the name stands for.</summary>
+    /// <param name="name">A name, or <see cref="Any"/>.</param>
+    /// <param name="work">Runs the SQL.</param>
+    /// <param name="isWrite">If true, work before the first connection is repeated in each database.</param>
+    public T Use<T>(string name, Func<PostgresLink, T> work, bool isWrite)
+    {
+        var used = _open.Keys.Where(one => one != StandIn && !_schemas.ContainsKey(one)).ToList();
+        used.RemoveAll(one => one == Maintenance && used.Count > 1);
+        if (name == Any && used.Count > 1)
+        {
+            throw new InvalidOperationException($"The programs use the databases {CallWords.List(used)}. Say "
+                + $"which one the test reads, as in UsePostgres(\"db:5432/{used[0]}\").");
+        }
+        var chosen = name != Any ? name : used.FirstOrDefault() ?? StandIn;
+        var result = work(Open(chosen).Link);
+        if (chosen == StandIn && isWrite)
+        {
+            _schemas[Any].Additions.Add(link => work(link));
+        }
+        return result;
+    }
+
+    /// <summary>Closes the bridge's own sessions, which would prevent DROP DATABASE.</summary>
+    public void Dispose()
+    {
+        foreach (var database in _open.Values)
+        {
+            database.Dispose();
+        }
+    }
+
+    private sealed record Schema(string Template, string Sql, bool IsCopied)
+    {
+        public List<Action<PostgresLink>> Additions { get; } = [];
+    }
+}

@@ -1,0 +1,112 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Bridges one simulated address to a real PostgreSQL.</summary>
+internal sealed class PostgresServer : BridgedServer
+{
+    private RealPostgres? _real;
+    private PostgresDatabases? _databases;
+
+    public PostgresServer(ServiceHost host, ListenAddress? address)
+        : base(host, ServerProduct.Postgres, address)
+    {
+        Waits = new LockWaits(this);
+        StartedAtMicroseconds = host.Run.World.Options.StartWallMs * 1_000;
+    }
+
+    public RealPostgres Real => _real!;
+
+    public PostgresDatabases Databases => _databases!;
+
+    public LockWaits Waits { get; }
+
+    /// <summary>The time of the last start or restart.</summary>
+    public long StartedAtMicroseconds { get; private set; }
+
+    /// <summary>True once a function or a view exists that may look at the sessions.</summary>
+    public bool HasSessionReaders { get; set; }
+
+    /// <summary>The sessions that have logged in, the oldest first.</summary>
+    public IEnumerable<PostgresSession> LoggedIn =>
+        Sessions.Cast<PostgresSession>().Where(static one => one.Backend is not null);
+
+    /// <summary>Starts or finds the real server. Call it outside the fiber.</summary>
+    public void Open()
+    {
+        var index = BridgedServers.Of(Host.Run).All.OfType<PostgresServer>().Count() - 1;
+        _real = new RealPostgres(index);
+        _databases = new PostgresDatabases(_real, StartedAtMicroseconds);
+        try
+        {
+            _real.Open();
+        }
+        catch (IOException error) when (_real.IsShared)
+        {
+            throw new InvalidOperationException(
+                $"The PostgreSQL in {PostgresLauncher.Variable} cannot be used. {error.Message}", error);
+        }
+    }
+
+    public override IRequestFramer NewFramer() => new PostgresFramer(Real.IsShared);
+
+    /// <summary>Returns the statement that fills the view testbed_sessions.</summary>
+    public string SessionsSql() =>
+        $"set testbed.sessions = '[{string.Join(',', LoggedIn.Select(static one => one.Backend!.ToJson()))}]';";
+
+    /// <summary>Carries out a notice of pg_terminate_backend or pg_cancel_backend; false for others.</summary>
+    public bool TrySignal(string[] words)
+    {
+        if (words is not [PostgresBackend.NoticeMark, ("terminate" or "cancel") and var action, var pid])
+        {
+            return false;
+        }
+        After(0, () =>
+        {
+            var session = LoggedIn.FirstOrDefault(one => $"{one.Pid}" == pid);
+            if (action == "terminate")
+            {
+                session?.Terminate();
+            }
+            else
+            {
+                session?.Cancel();
+            }
+        });
+        return true;
+    }
+
+    /// <summary>Call after each transaction, which may have sent notifications.</summary>
+    public void Notify() => LoggedIn.ToList().ForEach(static one => one.FetchNotifications());
+
+    public override void Dispose()
+    {
+        try
+        {
+            Waits.NewestFirst().Union(LoggedIn.Select(static one => one.Backend!)).ToList()
+                .ForEach(static one => one.Dispose());
+        }
+        catch (IOException)
+        {
+            // The real server has failed, and the run has reported that.
+        }
+        _databases?.Dispose();
+        _real?.Dispose();
+    }
+
+    protected override BridgedSession NewSession(BridgedPeer peer) => new PostgresSession(this, peer);
+
+    /// <summary>The waiting sessions end first. Otherwise they would get their locks and go on.</summary>
+    protected override void DropConnections()
+    {
+        Waits.IsStopped = true;
+        Waits.NewestFirst().Select(static one => one.Session).ToList().ForEach(static one => one.Terminate());
+        base.DropConnections();
+        Waits.IsStopped = false;
+    }
+
+    protected override void OnRestart() => StartedAtMicroseconds = NowMicroseconds;
+}

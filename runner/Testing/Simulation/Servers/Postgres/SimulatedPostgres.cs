@@ -1,0 +1,83 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// A database that is new in each run, on a real PostgreSQL. The test's SQL takes no virtual time, meets no
+/// faults, and sees the committed rows.
+/// </summary>
+public sealed class SimulatedPostgres
+{
+    private readonly PostgresServer _server;
+    private readonly string _name;
+
+    internal SimulatedPostgres(PostgresServer server, string name) => (_server, _name) = (server, name);
+
+    /// <summary>
+    /// Returns the rows of a query. Numbers, booleans, bytes, UUIDs, dates and timestamps have their types of
+    /// .NET. All other values are text.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">PostgreSQL has refused the query.</exception>
+    public IReadOnlyList<object?[]> Query(string sql) => Run(sql, isWrite: false);
+
+    /// <summary>Returns the values of one column, or the rows as tuples or records with their columns.</summary>
+    /// <inheritdoc cref="Query(string)" path="/exception"/>
+    public IReadOnlyList<T> Query<T>(string sql) => [.. Query(sql).Select(PostgresTypes.ToObject<T>)];
+
+    /// <summary>Runs statements in one transaction, for example to insert the first rows.</summary>
+    /// <exception cref="InvalidOperationException">PostgreSQL has refused a statement.</exception>
+    public void Execute(string sql) => Run(sql, isWrite: true);
+
+    internal static void Check(PostgresServer server, string sql)
+    {
+        var statements = SqlText.Of(sql).Statements;
+        if (PostgresFramer.RefusalOf(statements, server.Real.IsShared) is { } words)
+        {
+            throw new InvalidOperationException($"The test {words}");
+        }
+        server.HasSessionReaders |= statements.Any(static one => one is { Verb: "create", SeesSessions: true });
+    }
+
+    private static List<object?[]> Run(PostgresLink link, string prelude, string sql)
+    {
+        link.Query(prelude);
+        var rows = link.TryQuery(SqlText.Of(sql).Rewritten, out var error);
+        var (types, isOpen) = (link.Types, link.Status != 'I');
+        link.Query(isOpen ? "rollback; reset all" : "reset all");
+        if (error is not null || isOpen)
+        {
+            var reason = error is null ? "It leaves a transaction open."
+                : error.Field('C') == PostgresError.LockTimeout.Code
+                    ? "A program holds a lock that it needs. Let time pass first."
+                : new PostgresRefusalException(error).Message;
+            throw new InvalidOperationException($"The test's SQL \"{CallWords.Short(sql)}\" has failed. {reason}");
+        }
+        return rows.TrueForAll(row => row.Length == types.Count)
+            ? rows.ConvertAll(row => row.Zip(types, PostgresTypes.Parse).ToArray())
+            : throw new InvalidOperationException("The test's SQL has several results. Give each its own Query.");
+    }
+
+    private List<object?[]> Run(string sql, bool isWrite)
+    {
+        ArgumentNullException.ThrowIfNull(sql);
+        Check(_server, sql);
+        var seed = _server.Random("postgres test").Below(int.MaxValue).ToString(CultureInfo.InvariantCulture);
+        var prelude = $"set testbed.now = '{_server.NowMicroseconds}'; set seed = 0.{seed};"
+            + "set datestyle = iso; set bytea_output = hex;" + _server.SessionsSql();
+        List<string[]> signals = [];
+        var rows = Fiber.AwaitServer(() => _server.Databases.Use(
+            _name,
+            link =>
+            {
+                link.Unasked = notice => signals.Add((notice.Field('M') ?? "").Split(' '));
+                return Run(link, prelude, sql);
+            },
+            isWrite));
+        signals.ForEach(words => _server.TrySignal(words));
+        _server.After(0, _server.Notify);
+        return rows;
+    }
+}
