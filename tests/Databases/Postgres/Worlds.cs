@@ -1,0 +1,73 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Reflection;
+using System.Threading.Tasks;
+using Testbed.Foundation;
+using Testbed.Testing.Simulation;
+using Xunit;
+
+namespace Testbed.Tests.Databases;
+
+/// <summary>
+/// Runs the same code with Npgsql through the bridge or directly. The code is a static method that takes a
+/// connection string and further arguments, and returns what it has seen.
+/// </summary>
+internal sealed class Worlds(string type, string method, object[] arguments, List<string> results)
+{
+    public static string Simulated(Type type, string method, params object[] arguments) =>
+        Simulated(seed: 1, type, method, arguments).Result;
+
+    public static (string Result, ulong Hash) Simulated(
+        ulong seed, Type type, string method, params object[] arguments)
+    {
+        List<string> results = [];
+        var run = Run(typeof(Worlds), nameof(Test), [type.FullName, method, arguments, results], seed);
+        Assert.True(run.World.Violation is null, $"{run.World.Violation}\n{run.Error}");
+        return (Assert.Single(results), run.World.Trace.Hash.Value);
+    }
+
+    /// <summary>Runs a simulated test once, without faults.</summary>
+    public static ScenarioRun Run(Type type, string method, object?[] constructorArguments, ulong seed = 1)
+    {
+        var scenario = new ClusterScenario(type, method)
+        {
+            ConstructorArguments = constructorArguments,
+            Settings = new ScenarioSettings { Brokers = 1, Faults = ClusterFaults.None },
+        };
+        var run = scenario.NewRun(scenario.PlanOf(seed, 0) with { DurationMs = 1_000, Order = null }, null);
+        run.RunUntil(Instant.Never);
+        return run;
+    }
+
+    public static async Task<string> Direct(Type type, string method, params object[] arguments)
+    {
+        using var lease = PostgresLauncher.Rent(null);
+        using (var admin = new PostgresLink(lease.Address with { Database = "template1" }))
+        {
+            admin.Query("create database direct template template0");
+            admin.Query("alter database direct set deadlock_timeout = '1s'");
+        }
+        try
+        {
+            var folder = Path.GetDirectoryName($"{lease.Address.EndPoint}");
+            return await Invoke(type, method, $"Host={folder};Username=postgres;Database=direct", arguments);
+        }
+        finally
+        {
+            using var admin = new PostgresLink(lease.Address with { Database = "template1" });
+            admin.Query("drop database direct (force)");
+        }
+    }
+
+    private static Task<string> Invoke(Type type, string method, string connection, object[] arguments) =>
+        (Task<string>)type.GetMethod(method)!
+            .Invoke(null, BindingFlags.DoNotWrapExceptions, null, [connection, .. arguments], null)!;
+
+    private async Task Test(SimulatedCluster cluster)
+    {
+        cluster.UsePostgres("db:5432");
+        var copy = typeof(Worlds).Assembly.GetType(type)!;
+        results.Add(await Invoke(copy, method, "Host=db;Username=postgres;Database=direct", arguments));
+    }
+}
