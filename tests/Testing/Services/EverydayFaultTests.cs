@@ -105,6 +105,29 @@ public sealed class EverydayFaultTests
             Assert.Equal(1, requests);
         });
 
+    [Fact]
+    public void The_test_waits_for_a_retry_after_several_requests_without_an_answer() =>
+        LambdaSearch.Passes(LambdaSearch.With("fail,101,before,http,GET%20api%2F,1,0,3,timed-out"), cluster =>
+        {
+            var requests = 0;
+            cluster.Serve("http://api", _ =>
+            {
+                requests++;
+                return new HttpResponseMessage(HttpStatusCode.OK);
+            });
+            cluster.Run("caller", async host =>
+            {
+                using var http = cluster.CreateClient();
+                while (await Record.ExceptionAsync(() => http.GetStringAsync("http://api/")) is not null)
+                {
+                    host.Sleep(TimeSpan.FromSeconds(30));
+                }
+            });
+            cluster.RunUntilQuiet();
+
+            Assert.Equal(1, requests);
+        });
+
     private static SimulatedService Save(SimulatedCluster cluster, Action<int> save)
     {
         var saver = cluster.Run("saver", host =>

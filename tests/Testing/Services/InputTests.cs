@@ -26,6 +26,12 @@ public sealed class InputTests
         }));
 
     [Fact]
+    public void A_JSON_text_stays_readable_in_a_message() => Assert.Contains(
+        """The input "{\"Id\":1}" was lost""",
+        LambdaSearch.Fails(
+            Calm, static cluster => cluster.AssertAtLeastOnce(["""{"Id":1}"""], [], static one => one)));
+
+    [Fact]
     public void Repeats_and_other_keys_do_not_break_the_order() => LambdaSearch.Passes(Calm, static cluster =>
         cluster.AssertInOrderPerKey([1, 2, 3], [2, 1, 3, 1, 3], static one => one, static one => one % 2));
 

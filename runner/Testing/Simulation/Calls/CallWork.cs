@@ -72,6 +72,10 @@ internal sealed class CallWork(ScenarioRun run)
         {
             ActiveAt = run.World.Now;
         }
+        if (call.Failure is not null)
+        {
+            run.Aimed.Failing.OnTrouble(call.Node, 0);    // a request without an answer fails only now
+        }
         if (_open.Remove(call))
         {
             var key = (call.Node, call.Words, result);

@@ -29,7 +29,10 @@ internal sealed class QuietCheck(ScenarioRun run, TimeSpan quietFor)
             (_busyAt, _reason) = (run.ActiveAt, "a service keeps reading or writing; use RunFor or RunUntil");
         }
         _pendingAt = run.Work.IsPending ? run.World.Now : Instant.Max(_pendingAt, run.Work.ActiveAt);
-        var since = Instant.Max(_busyAt, Instant.Min(_pendingAt, _busyAt.PlusMs(DoubtMs)));
+
+        // A short failure can begin and end between two checks.
+        var doubtEnd = Instant.Max(_busyAt, run.Aimed.Failing.EndsAt ?? default).PlusMs(DoubtMs);
+        var since = Instant.Max(_busyAt, Instant.Min(_pendingAt, doubtEnd));
         var isQuiet = run.World.Now.Ticks - since.Ticks >= quietFor.Ticks && Work() is null;
         run.Aimed.IsAwaited = !isQuiet;
         return isQuiet ? null : _reason;

@@ -105,7 +105,7 @@ internal sealed class ScenarioInputs
         var text = value switch
         {
             null => "null",
-            string words => JsonSerializer.Serialize(words),
+            string words => $"\"{string.Join("\\\"", words.Split('"').Select(Escape))}\"",
             IEnumerable items =>
                 $"[{string.Join(", ", items.Cast<object?>().Select(Show))}]",
             _ when value.ToString() == value.GetType().ToString() => Formats.ToJson(value),
@@ -113,6 +113,9 @@ internal sealed class ScenarioInputs
                 $"{value}".Select(static one => char.IsControl(one) ? $"\\u{(int)one:x4}" : $"{one}")),
         };
         return text.Length > ShownMax ? $"{text[..ShownMax]}..." : text;
+
+        // The serializer would write a quote as \u0022.
+        static string Escape(string part) => JsonSerializer.Serialize(part)[1..^1];
     }
 
     private int SizeOf(int index, int[] sizes)
