@@ -81,6 +81,20 @@ public sealed class SimulatedCluster
         ? AddProgram(name, options, tests => LoadedProgram.At(path, tests))
         : throw new ArgumentException("Give the options the path of the program's .dll.", nameof(options));
 
+    /// <summary>
+    /// Gives EF Core a SQLite file wherever a program chooses SQL Server, MySQL or Oracle, and also
+    /// PostgreSQL unless the test calls UsePostgres. Each database name gets its own file, with the tables of
+    /// the model. Call this before time passes.
+    /// </summary>
+    /// <param name="database">The database that the result reads; null if the programs use only one.</param>
+    /// <exception cref="InvalidOperationException">The test project lacks the SQLite provider.</exception>
+    public SimulatedSqlite UseSqlite(string? database = null)
+    {
+        var files = SqliteFiles.Of(_run);
+        files.TurnOn();
+        return new SimulatedSqlite(files, database);
+    }
+
     /// <summary>Creates a topic. Without this call, a topic gets one partition on its first use.</summary>
     public void CreateTopic(
         string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null)

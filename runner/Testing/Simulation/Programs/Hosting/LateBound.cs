@@ -20,4 +20,9 @@ internal static class LateBound
     public static object? CallMethod(this object target, string name, params object?[] arguments) =>
         target.GetType().InvokeMember(
             name, Flags | BindingFlags.InvokeMethod, null, target, arguments, CultureInfo.InvariantCulture);
+
+    /// <summary>Reads a property of an interface, also if the type implements it explicitly.</summary>
+    public static object ValueOf(this object target, string face, string property) =>
+        target.GetType().GetInterface(face)!.GetProperty(property)!
+            .GetValue(target, Flags, null, null, CultureInfo.InvariantCulture)!;
 }

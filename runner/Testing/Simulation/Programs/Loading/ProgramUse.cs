@@ -37,6 +37,7 @@ internal static class ProgramUse
         {
             if (next.DeclaringType.Namespace == typeof(SimulatedCluster).Namespace
                 && (next.Name is nameof(SimulatedCluster.RunProgram) or RegistryUrl
+                        or nameof(SimulatedCluster.UseSqlite)
                     || ServerProduct.All.Any(one => one.Call == next.Name)))
             {
                 return true;

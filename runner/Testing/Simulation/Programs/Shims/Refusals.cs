@@ -11,6 +11,10 @@ internal static class Refusals
     private const string UseFake = "Replace the service that needs it with a fake, in "
         + "ProgramOptions.ConfigureServices, or switch it off in ProgramOptions.Settings.";
 
+    private const string OtherDatabases = "* in *.Data.SqlClient|* in MySql*|* in Oracle.*";
+    private const string UseSqlite = "For EF Core, call cluster.UseSqlite() in the test. Replace other "
+        + "database code with a fake, in ProgramOptions.ConfigureServices.";
+
     [Precedes(
         "System.Net.Sockets.Socket::Send|Receive",
         "System.Net.Sockets.Tcp*|System.Net.Sockets.UdpClient::.ctor|Create",
@@ -25,7 +29,7 @@ internal static class Refusals
         member,
         site,
         "Only Kafka clients, HttpClient, Npgsql and StackExchange.Redis reach the simulated network. "
-            + UseFake);
+            + (ShimTable.Matches(OtherDatabases, site) ? UseSqlite : UseFake));
 
     [Precedes("System.Diagnostics.Process::Start")]
     public static void OtherProcess(string member, string site) =>

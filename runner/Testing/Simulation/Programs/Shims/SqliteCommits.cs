@@ -23,12 +23,17 @@ internal sealed partial class SqliteCommits
     private static readonly ConditionalWeakTable<object, ServiceCall> Committing = [];    // by statement
 
     private readonly List<string> _writes = [];    // of the open transaction, such as "insert into orders"
+    private bool _isIgnored;
 
     [GeneratedRegex(
         """\b(insert( or \w+)? into|replace into|update|delete from) \S+?(?=[ (;]|$)""",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: -1)]
     private static partial Regex Write { get; }
+
+    /// <summary>The statements of the connection then take no time, and meet no faults.</summary>
+    public static void Ignore(object connection) =>
+        ByConnection.GetOrCreateValue(connection)._isIgnored = true;
 
     [Intercepts("SQLitePCL.raw::sqlite3_step")]
     public static object? Step(MethodBase method, object? self, object?[] arguments)
@@ -80,6 +85,10 @@ internal sealed partial class SqliteCommits
     /// <summary>Begins the statement's call, if any. A write outside a transaction is a commit.</summary>
     private ServiceCall? OnFirstStep(Library sqlite, object statement)
     {
+        if (_isIgnored)
+        {
+            return null;
+        }
         var words = sqlite.Text(statement).ToLowerInvariant().Replace("\"", "", StringComparison.Ordinal)
             .Split([' ', '\t', '\r', '\n', ';'], StringSplitOptions.RemoveEmptyEntries);
         var isAlone = sqlite.AutoCommit(sqlite.ConnectionOf(statement)) != 0;
