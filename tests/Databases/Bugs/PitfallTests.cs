@@ -1,0 +1,67 @@
+using System.Linq;
+using Testbed.Testing.Simulation;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Testbed.Tests.Databases;
+
+/// <summary>The search finds classic bugs between Kafka and PostgreSQL.</summary>
+public sealed class PitfallTests(ITestOutputHelper output)
+{
+    private const string Lost = "The input .* was lost";
+    private const string Repeated = "The input .* was repeated";
+
+    public static TheoryData<string, string> Bugs => new()
+    {
+        { "late-commit", Lost },
+        { "lost-update", "The accounts have" },
+        { "check-then-insert", Repeated },
+        { "lost-lock", Repeated },
+        { "retried-commit", Repeated },
+        { "separate-mark", Lost },
+    };
+
+    public static TheoryData<string> Ways => [.. Bugs.Select(static row => (string)row[0])];
+
+    [ServerTheory(Needs.Postgres)]
+    [MemberData(nameof(Bugs))]
+    public void The_bug_is_found_and_its_replay_passes_after_the_fix(string way, string verdict)
+    {
+        var found = Failure(way, new() { ShrinkRunsMax = 0 });
+        var replay = new ScenarioSettings { Replay = found.Split("Replay = \"")[1].Split('"')[0] };
+
+        output.WriteLine(found);
+        Assert.Matches(verdict, found);
+        Assert.Equal(found.Split('\n')[0], Failure(way, replay).Split('\n')[0]);
+        Assert.StartsWith("The replayed run passed", PitfallRun.Of(way, hasBug: false, replay).Check());
+    }
+
+    [ServerTheory(Needs.Postgres | Needs.LongTests)]
+    [MemberData(nameof(Bugs))]
+    public void Four_of_five_searches_find_the_bug(string way, string verdict)
+    {
+        var found = Enumerable.Range(1, 5)
+            .Select(static one => new ScenarioSettings { FirstSeed = 1_000 * (ulong)one, ShrinkRunsMax = 0 })
+            .Select(settings => Record.Exception(PitfallRun.Of(way, hasBug: true, settings).Check)?.Message)
+            .OfType<string>()
+            .ToList();
+
+        var runs = found.Select(static one => one.Split("\nRun ")[1].Split(' ')[0]);
+        output.WriteLine($"{way} was found in the runs {string.Join(' ', runs)}");
+        Assert.All(found, one => Assert.Matches(verdict, one));
+        Assert.InRange(found.Count, 4, 5);
+    }
+
+    [ServerTheory(Needs.Postgres | Needs.LongTests)]
+    [MemberData(nameof(Ways))]
+    public void The_corrected_worker_passes(string way)
+    {
+        var summary = PitfallRun.Of(way, hasBug: false, new() { MaxTest = 200 }).Check();
+
+        output.WriteLine(summary);
+        Assert.StartsWith("Ok, passed 200 runs", summary);
+    }
+
+    private static string Failure(string way, ScenarioSettings settings) =>
+        Assert.Throws<ClusterPropertyException>(PitfallRun.Of(way, hasBug: true, settings).Check).Message;
+}
