@@ -78,6 +78,27 @@ public sealed class EverydayFaultTests
             cluster.RunUntilQuiet();
         }));
 
+    [Fact]
+    public void A_commit_on_a_slow_timer_causes_no_warning() => Assert.DoesNotContain(
+        "Warning",
+        LambdaSearch.Passes(new() { MaxTest = 1, Faults = ClusterFaults.None }, static cluster =>
+        {
+            cluster.Run("reader", static host =>
+            {
+                using var consumer = host.Consumer<Ignore, int>(BuggyServices.Reading());
+                consumer.Subscribe("in");
+                while (consumer.Consume() is { } record)
+                {
+                    if (consumer.Consume(TimeSpan.FromSeconds(50)) is null)
+                    {
+                        consumer.Commit(record);
+                    }
+                }
+            });
+            cluster.Produce("in", [1]);
+            cluster.RunUntilQuiet();
+        }));
+
     [Theory]
     [InlineData("error", "500")]
     [InlineData("unavailable", "503")]

@@ -11,6 +11,7 @@ namespace Testbed.Testing.Simulation;
 /// <summary>Runs the seeds of a test. Shrinks the first failure and throws its report.</summary>
 internal sealed class ScenarioSearch(ClusterScenario scenario)
 {
+    private const int LagChecksMax = 10;    // each costs a run
     private const string OwnBug = "Testbed's broker or simulator has broken a promise of its own, so this "
         + "run says nothing about your service. Please report it with the plan file below.";
 
@@ -27,6 +28,7 @@ internal sealed class ScenarioSearch(ClusterScenario scenario)
     ];
 
     private readonly Dictionary<string, string> _lagWarnings = [];    // by group; only a pass shows them
+    private int _lagCheckCount;
     private bool _differs;
 
     /// <summary>The counts of the runs that have passed, without repetitions.</summary>
@@ -95,14 +97,21 @@ internal sealed class ScenarioSearch(ClusterScenario scenario)
             + $"time: {Tally}.{string.Concat(Tally.Notes().Select(static note => $"\n{note}"))}";
     }
 
+    /// <summary>Repeats the run with more time, because many frameworks commit on a timer.</summary>
     private void WarnOfUncommittedWork(Trial passed)
     {
-        foreach (var (group, place) in UncommittedWork.Of(passed.Run).Places)
+        if (UncommittedWork.Of(passed.Run).Places.Keys.All(_lagWarnings.ContainsKey)
+            || ++_lagCheckCount > LagChecksMax)
+        {
+            return;
+        }
+        var longer = Trial.Of(scenario, passed.Case, static run => UncommittedWork.Of(run).GraceMs = 60_000);
+        foreach (var (group, place) in UncommittedWork.Of(longer.Run).Places)
         {
             _lagWarnings.TryAdd(
                 group,
-                $"The group {group} had read but not committed {place} when all was quiet, so its next "
-                    + $"start reads that again. See Replay = \"{passed.Case}\".");
+                $"The group {group} had read but not committed {place} a minute after all was quiet, so "
+                    + $"its next start reads that again. See Replay = \"{passed.Case}\".");
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed class UncommittedWork(ScenarioRun run)
     /// <summary>The place of one such record for each group, after the last RunUntilQuiet.</summary>
     public Dictionary<string, string> Places { get; } = [];
 
+    /// <summary>Time that passes first, for services that commit on a slow timer.</summary>
+    public long GraceMs { get; set; }
+
     public static UncommittedWork Of(ScenarioRun run) => run.Part(() => new UncommittedWork(run));
 
     /// <summary>A consumer does not learn of the offsets that a transaction commits.</summary>
@@ -28,6 +31,10 @@ internal sealed class UncommittedWork(ScenarioRun run)
 
     public void OnQuiet()
     {
+        if (GraceMs > 0)
+        {
+            run.Advance(run.World.Now.PlusMs(GraceMs));
+        }
         Places.Clear();
         var members = run.Services.Where(static service => service.IsRunning)
             .SelectMany(static service => service.Host!.Clients.OfType<ConsumerSession>())
