@@ -51,3 +51,8 @@ public sealed class FormatTests
 }
 END
 dotnet test Old -m:1 -p:NuGetAudit=false -p:RestoreAdditionalProjectSources="$feed" -p:RestorePackagesPath="$scratch/packages"
+
+# A package with copies of libraries must have their licences.
+for copy in "$scratch"/packages/testbed.*/*/lib/*/Testbed.Private.*.dll; do
+    grep -q 'Permission is hereby granted' "${copy%/lib/*}/THIRD-PARTY-NOTICES.txt"
+done
