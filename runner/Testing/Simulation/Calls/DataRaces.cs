@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Foundation;
 
 namespace Testbed.Testing.Simulation;
 
@@ -56,4 +57,17 @@ internal sealed class DataRaces(ScenarioRun run)
     /// <summary>Called when a call begins to wait for a lock of the process.</summary>
     public void OnBlocked(ServiceCall? call, ServiceHost owner) =>
         _holds.FindAll(hold => hold.Call.Host == owner).ForEach(hold => hold.OnBlocking(call));
+
+    /// <summary>
+    /// Called when a call gives up waiting for a lock. A fault that stops the lock's owner thus troubles this
+    /// service too, which may then end.
+    /// </summary>
+    public void OnWaitTimedOut(ServiceCall? call)
+    {
+        var faultsEnd = Instant.Max(run.HealsAt, run.Aimed.EndsAt).PlusMs(QuietCheck.DoubtMs);
+        if (call is not null && run.Journal.Tally.Faults > 0 && run.World.Now < faultsEnd)
+        {
+            run.Aimed.Failing.OnTrouble(call.Node, 0);
+        }
+    }
 }

@@ -45,6 +45,10 @@ internal sealed class LockWaits(PostgresServer server)
     /// <summary>Ends a batch that waits or sleeps with this error.</summary>
     public void Fail(PostgresBackend backend, PostgresError error)
     {
+        if (backend.Wait is not null && error != PostgresError.Deadlock)
+        {
+            server.Host.Run.Races.OnWaitTimedOut(backend.Batch!.Call);
+        }
         backend.DueError = error;
         SetClocks();
         Settle();
