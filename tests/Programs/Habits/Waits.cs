@@ -158,6 +158,24 @@ public static class Waits
         }
     }
 
+    public static void RunningCallback()
+    {
+        using var source = new CancellationTokenSource(Ms / 4);
+        var plain = source.Token.Register(static () => Thread.Sleep(Ms / 4));
+        using (source.Token.Register(static () => Thread.Sleep(Ms / 2)))    // the last one runs first
+        {
+            Thread.Sleep(Ms / 2);
+        }
+        plain.Dispose();
+    }
+
+    public static async Task RunningCallbackAwaited()
+    {
+        using var source = new CancellationTokenSource(Ms / 4);
+        await using var registration = source.Token.Register(static () => Thread.Sleep(Ms * 3 / 4));
+        await Task.Delay(Ms / 2);
+    }
+
     private static void Sleep() => Thread.Sleep(Ms);
 
     private sealed class Pump(BlockingCollection<Action> work) : SynchronizationContext

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Threading;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
 using static Mono.Cecil.Cil.Instruction;
@@ -47,7 +48,7 @@ internal sealed class CallRewriter(MethodEditor editor, Instruction call)
         }
     }
 
-    /// <summary>Such a call has the address of its instance, which suits no other shim.</summary>
+    /// <summary>Such a call has the address of its instance, which suits only these shims.</summary>
     private static void RewriteConstrained(MethodEditor editor, Instruction call)
     {
         if (call is { Previous.Operand: GenericParameter key, Operand: MethodReference called }
@@ -56,6 +57,11 @@ internal sealed class CallRewriter(MethodEditor editor, Instruction call)
             && RewriteScope.Applies(shim, editor.Method))
         {
             editor.Replace(call, editor.Call(shim, key));
+        }
+        else if (call is { Previous.Operand: TypeReference { Name: nameof(CancellationTokenRegistration) } }
+            && call.Operand is MethodReference { Name: "Dispose" or "DisposeAsync" } disposal)
+        {
+            editor.Replace(call, editor.Call(typeof(RegistrationShims), disposal.Name));
         }
     }
 
