@@ -43,7 +43,8 @@ public sealed class HabitTests
     public void Random_values_follow_the_seed()
     {
         var runs = new ulong[] { 1, 1, 2 }
-            .Select(static seed => Worlds.Simulated(seed, typeof(SessionHabits), "RandomValues").Result.Split(','))
+            .Select(static seed => Worlds.Simulated(seed, typeof(SessionHabits), "RandomValues"))
+            .Select(static run => run.Result.Split(','))
             .ToList();
 
         Assert.Equal(runs[0], runs[1]);

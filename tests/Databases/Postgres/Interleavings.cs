@@ -14,7 +14,7 @@ internal sealed class Interleavings(Sessions sessions, string level, int session
 {
     public const char Separator = '\n';
 
-    private const int StepCount = 24;
+    private const int StepCount = 32;
     private const int DeadlockTimeoutMs = 5;
 
     private readonly Task<string>?[] _pending = new Task<string>?[sessionCount];
@@ -25,7 +25,8 @@ internal sealed class Interleavings(Sessions sessions, string level, int session
     /// <summary>Returns one line for each seed. See <see cref="Worlds"/>.</summary>
     public static async Task<string> Play(string connection, string level, int sessionCount, int[] seeds)
     {
-        await using var sessions = await Open($"{connection};Options=-c deadlock_timeout={DeadlockTimeoutMs}");
+        await using var sessions =
+            await Open($"{connection};Options=-c deadlock_timeout={DeadlockTimeoutMs}");
         List<string> scripts = [];
         foreach (var seed in seeds)
         {
@@ -49,13 +50,18 @@ internal sealed class Interleavings(Sessions sessions, string level, int session
             _isInTransaction[open] = false;
             await Step(open, "commit");
         }
-        var rows = await Run(sessions.Observer, "select * from t order by id; select * from log order by id");
+
+        // A second waiter draws the values of sequences when it goes on, and so may get later ones.
+        var log = _lines.Contains("2 wait")
+            ? "select id from log order by id; select who from log order by who"
+            : "select * from log order by id";
+        var rows = await Run(sessions.Observer, $"select * from t order by id; {log}");
         return $"{string.Join(" | ", _lines)} | {rows}";
     }
 
     private string Draw(int session)
     {
-        var (id, choice) = (random.Next(1, 5), random.Next(16));
+        var (id, choice) = (1 + Math.Min(random.Next(4), random.Next(4)), random.Next(22));
         if (!_isInTransaction[session] && random.Next(4) > 0)
         {
             _isInTransaction[session] = true;
@@ -76,6 +82,7 @@ internal sealed class Interleavings(Sessions sessions, string level, int session
             10 => $"update t set n = (select sum(n) from t) + 1 where id = {id}",
             11 => $"select pg_advisory_xact_lock({id % 2})::text",
             12 => $"insert into log (who) values ({session})",
+            13 or 14 => $"insert into log (who) values ({session}); update t set n = n + 7 where id = {id}",
             _ => $"update t set n = 2 * n + {session + 1} where id = {id} returning n",
         };
     }
@@ -101,7 +108,7 @@ internal sealed class Interleavings(Sessions sessions, string level, int session
         }
         if (_pending[session] is not null)
         {
-            _lines.Add($"{session} waits");
+            _lines.Add($"{_pending.Count(static one => one is not null)} wait");
         }
     }
 
@@ -109,7 +116,8 @@ internal sealed class Interleavings(Sessions sessions, string level, int session
     private async Task<string?> Look()
     {
         Dictionary<int, int[]> blockers = [];
-        foreach (var one in Enumerable.Range(0, sessionCount).Where(one => _pending[one]?.IsCompleted == false))
+        foreach (var one in Enumerable.Range(0, sessionCount)
+            .Where(one => _pending[one]?.IsCompleted == false))
         {
             blockers[_pids[one]] = await sessions.BlockersOf(_pids[one]);
         }

@@ -48,8 +48,9 @@ internal static class LockHabits
         await using var s = await Open(connection);
         await Run(s.A, "alter database direct set statement_timeout = '1s'");
         await Run(s.A, "begin;" + Bump(1));
-        await using var plain = new NpgsqlConnection($"{connection};Pooling=false");
-        await using var hasty = new NpgsqlConnection($"{connection};Pooling=false;Options=-c lock_timeout=100");
+        connection += ";Pooling=false";
+        await using var plain = new NpgsqlConnection(connection);
+        await using var hasty = new NpgsqlConnection($"{connection};Options=-c lock_timeout=100");
         await plain.OpenAsync();
         await hasty.OpenAsync();
         return $"{await Run(plain, Bump(1))} {await Run(hasty, Bump(1))}";
@@ -60,7 +61,8 @@ internal static class LockHabits
         await using var s = await Open(connection);
         await Run(s.A, "set idle_in_transaction_session_timeout = '1s'");
         await Run(s.A, "begin;" + Bump(1));
-        return $"{await Run(s.B, Bump(1) + "select n from t where id = 1")} {await Run(s.A, "commit") != "#0"}";
+        var afterWait = await Run(s.B, Bump(1) + "select n from t where id = 1");
+        return $"{afterWait} {await Run(s.A, "commit") != "#0"}";
     }
 
     public static async Task<string> WaitersLeaveNoGapInASequence(string connection)
@@ -82,12 +84,14 @@ internal static class LockHabits
         await Run(s.A, Lock);
         var second = await s.Block(s.B, Lock);
         var third = await s.Block(s.C, "select pg_advisory_lock(7)::text || 'got'");
-        var holder = await Run(s.Observer, "select pid from pg_locks where locktype = 'advisory' and granted");
+        var holder =
+            await Run(s.Observer, "select pid from pg_locks where locktype = 'advisory' and granted");
         var isOfFirst = holder == $"{s.A.ProcessID}";
         await Run(s.Observer, $"select pg_terminate_backend({holder})");
         var whileSecondHolds = $"{await second} {third.IsCompleted}";
         await Run(s.B, "select pg_advisory_unlock(7)");
-        return $"{isOfFirst} {whileSecondHolds} {await third} {await Run(s.C, "select pg_advisory_unlock(7)")} "
+        return $"{isOfFirst} {whileSecondHolds} {await third} "
+            + $"{await Run(s.C, "select pg_advisory_unlock(7)")} "
             + await Run(s.B, "select pg_try_advisory_lock(7)");
     }
 

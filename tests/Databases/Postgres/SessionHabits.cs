@@ -7,7 +7,9 @@ using static Testbed.Tests.Databases.Sessions;
 
 namespace Testbed.Tests.Databases;
 
-/// <summary>Uses of clocks, ids and the protocol. Each returns what it has seen; see <see cref="Worlds"/>.</summary>
+/// <summary>
+/// Uses of clocks, ids and the protocol. Each returns what it has seen; see <see cref="Worlds"/>.
+/// </summary>
 internal static class SessionHabits
 {
     public static async Task<string> AllClocksAgreeWithTheProgram(string connection)
@@ -16,15 +18,15 @@ internal static class SessionHabits
         await Run(s.A, """
             create table stamps (a timestamptz default current_timestamp, b timestamptz, c timestamptz);
             create function stamp() returns trigger language plpgsql
-              as $body$ begin new.b := CURRENT_TIMESTAMP(3); new.c := clock_timestamp(); return new; end $body$;
+              as $a$ begin new.b := CURRENT_TIMESTAMP(3); new.c := clock_timestamp(); return new; end $a$;
             create trigger stamp before insert on stamps for each row execute function stamp();
             insert into stamps default values;
             """);
         return await Run(s.A, $"""
             select count(*), bool_and(abs(extract(epoch from at - '{DateTime.UtcNow:O}')) < 30)
-            from stamps, unnest(array[a, b, c, now(), localtimestamp, statement_timestamp(), 'now'::timestamptz,
-              timestamp with time zone 'now', cast('now' as timestamp), timeofday()::timestamptz,
-              current_date + localtime, 'today'::date + current_time]) as at
+            from stamps, unnest(array[a, b, c, now(), localtimestamp, statement_timestamp(),
+              'now'::timestamptz, timestamp with time zone 'now', cast('now' as timestamp),
+              timeofday()::timestamptz, current_date + localtime, 'today'::date + current_time]) as at
             """);
     }
 
@@ -34,7 +36,8 @@ internal static class SessionHabits
         await Run(s.A, "create table words (\"current_date\" text, lock_timeout text); /* current_date */");
         await Run(s.A, @"insert into words values (E'it\'s current_date', 'now')");
         await Run(s.A, "update words set lock_timeout = '5s' where lock_timeout = 'now'");
-        return await Run(s.A, "select words.current_date, lock_timeout, $$; current_time$$ as localtime from words");
+        return await Run(
+            s.A, "select words.current_date, lock_timeout, $$; current_time$$ as localtime from words");
     }
 
     public static async Task<string> TheTimeOfATransactionStandsStill(string connection)
@@ -94,7 +97,8 @@ internal static class SessionHabits
 
     public static async Task<string> APoolPreparesAndResets(string connection)
     {
-        await using var source = NpgsqlDataSource.Create($"{connection};Max Auto Prepare=2;Maximum Pool Size=1");
+        await using var source =
+            NpgsqlDataSource.Create($"{connection};Max Auto Prepare=2;Maximum Pool Size=1");
         List<string> seen = [];
         for (var round = 0; round < 8; round++)
         {
@@ -130,8 +134,8 @@ internal static class SessionHabits
         await Run(s.A, "create extension \"uuid-ossp\"; create extension pgcrypto");
         var newer = s.A.PostgreSqlVersion.Major >= 18 ? "uuidv7(), uuidv4()" : "gen_random_uuid(), random()";
         return await Run(s.A, $"""
-            select random(), gen_random_uuid(), public.gen_random_uuid(), uuid_generate_v4(), uuid_generate_v1(),
-              encode(gen_random_bytes(20), 'hex'), {newer}
+            select random(), gen_random_uuid(), public.gen_random_uuid(), uuid_generate_v4(),
+              uuid_generate_v1(), encode(gen_random_bytes(20), 'hex'), {newer}
             from t
             """);
     }

@@ -6,7 +6,9 @@ using Npgsql;
 
 namespace Testbed.Tests.Databases;
 
-/// <summary>Three connections and an observer, on a table t with the rows (1, 0), (2, 0) and (3, 0).</summary>
+/// <summary>
+/// Three connections and an observer, on a table t with the rows (1, 0), (2, 0) and (3, 0).
+/// </summary>
 internal sealed class Sessions : IAsyncDisposable
 {
     public const string Tables = """

@@ -28,7 +28,8 @@ internal sealed class Worlds(string type, string method, object[] arguments, Lis
     }
 
     /// <summary>Runs a simulated test once, without faults.</summary>
-    public static ScenarioRun Run(Type type, string method, object?[] constructorArguments, ulong seed = 1)
+    public static ScenarioRun Run(
+        Type type, string method, object?[] constructorArguments, ulong seed = 1, string? sharedServer = null)
     {
         var scenario = new ClusterScenario(type, method)
         {
@@ -36,6 +37,7 @@ internal sealed class Worlds(string type, string method, object[] arguments, Lis
             Settings = new ScenarioSettings { Brokers = 1, Faults = ClusterFaults.None },
         };
         var run = scenario.NewRun(scenario.PlanOf(seed, 0) with { DurationMs = 1_000, Order = null }, null);
+        BridgedServers.Of(run).Variable = _ => sharedServer;
         run.RunUntil(Instant.Never);
         return run;
     }

@@ -13,6 +13,9 @@ internal sealed class BridgedServers : IDisposable
 
     public IReadOnlyList<BridgedServer> All => _all;
 
+    /// <summary>Reads the variables that name shared servers. Testbed's own tests replace it.</summary>
+    public Func<string, string?> Variable { get; set; } = Environment.GetEnvironmentVariable;
+
     /// <summary>True while a server holds the locks of a client that is gone.</summary>
     public bool HasOrphans => _all.Exists(static server => server.Sessions.Any(static one => one.IsOrphan));
 

@@ -7,8 +7,8 @@ namespace Testbed.Testing.Simulation;
 public static class ClusterPostgres
 {
     /// <summary>
-    /// Gives the programs a real PostgreSQL that follows the virtual clock and meets faults. It is empty in each
-    /// run. Testbed starts a private server, or uses the one whose URL is in TESTBED_POSTGRES.
+    /// Gives the programs a real PostgreSQL that follows the virtual clock and meets faults. It is empty in
+    /// each run. Testbed starts a private server, or uses the one whose URL is in TESTBED_POSTGRES.
     /// </summary>
     /// <param name="cluster">The cluster.</param>
     /// <param name="address">
@@ -26,8 +26,8 @@ public static class ClusterPostgres
         if (name.Contains('/') || name.Contains('?'))
         {
             throw new ArgumentException(
-                "UsePostgres needs an address such as \"db:5432\" or \"db:5432/shop\". The URL of a real server "
-                    + $"goes into {PostgresLauncher.Variable}.",
+                "UsePostgres needs an address such as \"db:5432\" or \"db:5432/shop\". The URL of a real "
+                    + $"server goes into {PostgresLauncher.Variable}.",
                 nameof(address));
         }
         var known = BridgedServers.Of(cluster.Scenario).All.OfType<PostgresServer>()

@@ -7,9 +7,9 @@ using System.Linq;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>
-/// Lets the backends of a server run one at a time, and decides their waits in virtual time. Two backends that
-/// wake up together would race in real time, so only one may really wait for a lock. Any further batch that
-/// blocks is taken back, and is sent again when its lock may be free.
+/// Lets the backends of a server run one at a time, and decides their waits in virtual time. Two backends
+/// that wake up together would race in real time, so only one may really wait for a lock. Any further batch
+/// that blocks is taken back, and is sent again when its lock may be free.
 /// </summary>
 internal sealed class LockWaits(PostgresServer server)
 {
@@ -39,7 +39,8 @@ internal sealed class LockWaits(PostgresServer server)
         Send(backend);
         _open.Add(backend);
         Settle(backend);
-        Later(backend, SessionTimeouts.Statement, () => backend.Batch == batch, PostgresError.StatementTimeout);
+        Later(
+            backend, SessionTimeouts.Statement, () => backend.Batch == batch, PostgresError.StatementTimeout);
     }
 
     /// <summary>Ends a batch that waits or sleeps with this error.</summary>
@@ -134,7 +135,9 @@ internal sealed class LockWaits(PostgresServer server)
         backend.Send(mustBeUndoable: Waiting.Any() && backend.DueError is null);
     }
 
-    /// <summary>One backend may free another, so several count as settled only after two equal looks.</summary>
+    /// <summary>
+    /// One backend may free another, so several count as settled only after two equal looks.
+    /// </summary>
     private void AwaitAll(PostgresBackend? active)
     {
         var backends = Sent.OrderBy(one => one != active).ToList();
@@ -145,7 +148,9 @@ internal sealed class LockWaits(PostgresServer server)
         }
     }
 
-    /// <summary>Returns when the batch has ended, sleeps or is blocked. Real time decides only the polling.</summary>
+    /// <summary>
+    /// Returns when the batch has ended, sleeps or is blocked. Real time decides only the polling.
+    /// </summary>
     private string Await(PostgresBackend backend)
     {
         var limit = Environment.TickCount64 + RealLink.PatienceMs;
@@ -154,7 +159,8 @@ internal sealed class LockWaits(PostgresServer server)
             if (BlockersOf(backend) is [_, ..] blockers)
             {
                 // PostgreSQL times each wait by itself, and a row has a new wait for each of its writers.
-                var isSame = backend.Wait?.Blockers.Any(old => blockers.Exists(one => one.Backend == old.Backend));
+                var isSame =
+                    backend.Wait?.Blockers.Any(old => blockers.Exists(one => one.Backend == old.Backend));
                 backend.Wait = isSame == true ? backend.Wait! : new LockWait(blockers);
                 backend.Wait.Blockers = blockers;
                 return CallWords.List(blockers.Select(static one => one.Backend.RealPid));
@@ -172,7 +178,8 @@ internal sealed class LockWaits(PostgresServer server)
     {
         var pid = backend.RealPid;
         var control = server.Real.Control;
-        var blockers = Pids($"select unnest(pg_blocking_pids({pid}) || pg_safe_snapshot_blocking_pids({pid}))");
+        var blockers =
+            Pids($"select unnest(pg_blocking_pids({pid}) || pg_safe_snapshot_blocking_pids({pid}))");
         var queued = blockers.Count == 0 || !Waiting.Any(one => blockers.Contains(one.RealPid)) ? [] : Pids(
             $"""
             with locks as (
@@ -214,7 +221,8 @@ internal sealed class LockWaits(PostgresServer server)
         {
             wait.HasTimers = true;
             Later(backend, SessionTimeouts.Lock, () => backend.Wait == wait, PostgresError.LockTimeout);
-            Later(backend, SessionTimeouts.Deadlock, () => IsDeadlocked(backend, wait), PostgresError.Deadlock);
+            Later(
+                backend, SessionTimeouts.Deadlock, () => IsDeadlocked(backend, wait), PostgresError.Deadlock);
             foreach (var blocker in wait.Blockers)
             {
                 server.Host.Run.Races.OnBlocked(backend.Batch!.Call, blocker.Backend.Session.Client);
@@ -222,7 +230,9 @@ internal sealed class LockWaits(PostgresServer server)
         }
     }
 
-    /// <summary>As in PostgreSQL, each wait is checked once, and the session that finds the cycle fails.</summary>
+    /// <summary>
+    /// As in PostgreSQL, each wait is checked once, and the session that finds the cycle fails.
+    /// </summary>
     private bool IsDeadlocked(PostgresBackend backend, LockWait wait)
     {
         if (backend.Wait != wait || !wait.LeadsTo(backend, throughQueues: true))
@@ -232,7 +242,8 @@ internal sealed class LockWaits(PostgresServer server)
         if (!wait.LeadsTo(backend, throughQueues: false))
         {
             server.FailRun($"{backend.Session.Client.Name} is in a deadlock that PostgreSQL would end by "
-                + "reordering the queue of a lock, which the simulator cannot control. Take the locks in one order.");
+                + "reordering the queue of a lock, which the simulator cannot control. Take the locks in "
+                + "one order.");
         }
         return true;
     }

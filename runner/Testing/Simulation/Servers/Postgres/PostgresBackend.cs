@@ -42,7 +42,8 @@ internal sealed class PostgresBackend : IDisposable
         var seed = server.Random("postgres").Below(int.MaxValue);
         _link = server.Real.Connect(database.RealName, login.GetValueOrDefault("user"),
         [
-            .. login.Where(static one => one.Key is not ("user" or "database")).SelectMany(WithVirtualTimeouts),
+            .. login.Where(static one => one.Key is not ("user" or "database"))
+                .SelectMany(WithVirtualTimeouts),
             "testbed.pid", $"{session.Pid}", "testbed.seed", $"{seed}", "testbed.now", $"{_openedAt}",
             "testbed.started", $"{server.StartedAtMicroseconds}",
         ]);
@@ -111,7 +112,8 @@ internal sealed class PostgresBackend : IDisposable
             && batch.Statements is not [{ Verb: "discard" or "begin" or "rollback" }];
         if (_isInPrelude)
         {
-            var seesSessions = _server.HasSessionReaders || batch.Statements.Any(static one => one.SeesSessions);
+            var seesSessions =
+                _server.HasSessionReaders || batch.Statements.Any(static one => one.SeesSessions);
             _link.Send(PostgresMessage.Query($"set testbed.now = '{_changedAt}';"
                 + (isInTransaction ? $"set local testbed.began = '{_beganAt}';" : "")
                 + (seesSessions ? _server.SessionsSql() : "")
@@ -121,12 +123,15 @@ internal sealed class PostgresBackend : IDisposable
         IsBusy = true;
     }
 
-    /// <summary>Returns false if the batch has neither ended nor begun to sleep within this real time.</summary>
+    /// <summary>
+    /// Returns false if the batch has neither ended nor begun to sleep within this real time.
+    /// </summary>
     public bool Read(int ms)
     {
         while (IsBusy && Sleep is null && _link.Next(ms) is { } message)
         {
-            if (_isInPrelude && message.Type != 'A' && !(message.Type == 'E' && message.Field('V') == "FATAL"))
+            if (_isInPrelude && message.Type != 'A'
+                && !(message.Type == 'E' && message.Field('V') == "FATAL"))
             {
                 _isInPrelude = message.Type != 'Z';
             }
@@ -149,7 +154,8 @@ internal sealed class PostgresBackend : IDisposable
         {
             throw new IOException("PostgreSQL has ignored a cancellation.");
         }
-        if (DueError is { } error && _response.FindLastIndex(static one => one.Type == 'E') is >= 0 and var at)
+        if (DueError is { } error
+            && _response.FindLastIndex(static one => one.Type == 'E') is >= 0 and var at)
         {
             _response[at] = error.Message;
         }
@@ -221,10 +227,14 @@ internal sealed class PostgresBackend : IDisposable
     }
 
     /// <summary>Returns a row of the view testbed_sessions.</summary>
-    public string ToJson() =>
-        $"{{\"real_pid\":{RealPid},\"pid\":{Session.Pid},\"opened\":{_openedAt},\"began\":{_beganAt},"
-        + $"\"changed\":{_changedAt},"
-        + $"\"blockers\":[{string.Join(',', Wait?.Blockers.Select(static one => one.Backend.Session.Pid) ?? [])}]}}";
+    public string ToJson()
+    {
+        var blockers = Wait?.Blockers.Select(static one => one.Backend.Session.Pid) ?? [];
+        return $$"""
+            {"real_pid": {{RealPid}}, "pid": {{Session.Pid}}, "blockers": [{{CallWords.List(blockers)}}],
+             "opened": {{_openedAt}}, "began": {{_beganAt}}, "changed": {{_changedAt}}}
+            """;
+    }
 
     /// <summary>Returns when the backend has ended, and has freed its locks.</summary>
     public void Dispose()

@@ -3,7 +3,9 @@ using System.Linq;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>The messages up to a Query, a Sync or the end of a COPY. One ReadyForQuery answers them.</summary>
+/// <summary>
+/// The messages up to a Query, a Sync or the end of a COPY. One ReadyForQuery answers them.
+/// </summary>
 internal sealed class PostgresBatch : BridgedRequest
 {
     /// <summary>The messages, with their SQL rewritten.</summary>
@@ -20,8 +22,9 @@ internal sealed class PostgresBatch : BridgedRequest
     public bool CanBeUndone(bool isInTransaction)
     {
         var locks = Statements.Sum(static one => one.SessionLockCount);
+        var onlyLocks = Statements is [{ Tables.Writes: [], Body: null } only] && !only.Mentions("from");
         return Statements.All(static one => one.CanBeUndone)
-            && (locks == 0 || (locks == 1 && Statements is [{ Tables.Writes: [] } only] && !only.Mentions("from")))
+            && (locks == 0 || (locks == 1 && onlyLocks))
             && (isInTransaction
                 ? !Statements.Any(static one => one.IsControl)
                 : !Statements.SkipLast(1).Any(static one => one.Verb is "commit" or "rollback"));

@@ -26,8 +26,9 @@ internal sealed class PostgresDatabases(RealPostgres real, long startMicrosecond
     {
         if (_schemas.ContainsKey(name) || _open.ContainsKey(name))
         {
-            throw new InvalidOperationException("UsePostgres has been called for this address, or its database "
-                + "is in use. Call it once for each database, as \"db:5432/shop\", before time passes.");
+            throw new InvalidOperationException(
+                "UsePostgres has been called for this address, or its database is in use. Call it once for "
+                + "each database, as \"db:5432/shop\", before time passes.");
         }
 
         // A template keeps neither roles nor the settings of a database.

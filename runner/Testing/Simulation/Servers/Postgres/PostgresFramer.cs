@@ -67,7 +67,8 @@ internal sealed class PostgresFramer(bool isShared) : IRequestFramer
         {
             return null;
         }
-        var message = new PostgresMessage([0, .. bytes.Take(BinaryPrimitives.ReadInt32BigEndian(bytes.Span))]);
+        var message =
+            new PostgresMessage([0, .. bytes.Take(BinaryPrimitives.ReadInt32BigEndian(bytes.Span))]);
         var code = message.ReadInt();
         _hasLoggedIn = code is not (>= PostgresHandshake.Cancel and <= PostgresHandshake.Kerberos);
         Dictionary<string, string> settings = [];

@@ -57,7 +57,9 @@ internal sealed class PostgresLink : IDisposable
     /// <summary>Gets the messages that arrive unasked during a query, such as notifications.</summary>
     public Action<PostgresMessage>? Unasked { get; set; }
 
-    /// <summary>The state of the transaction after the last query; see <see cref="PostgresMessage.Ready"/>.</summary>
+    /// <summary>
+    /// The state of the transaction after the last query; see <see cref="PostgresMessage.Ready"/>.
+    /// </summary>
     public char Status { get; private set; } = 'I';
 
     public bool IsClosed => _link.IsClosed;
@@ -120,7 +122,9 @@ internal sealed class PostgresLink : IDisposable
         return rows;
     }
 
-    /// <summary>Returns when the backend has closed its socket, which it does after freeing its locks.</summary>
+    /// <summary>
+    /// Returns when the backend has closed its socket, which it does after freeing its locks.
+    /// </summary>
     public void Dispose()
     {
         Send(PostgresMessage.Of('X', []));

@@ -37,8 +37,9 @@ internal sealed class PostgresServer : BridgedServer
     /// <summary>Starts or finds the real server. Call it outside the fiber.</summary>
     public void Open()
     {
-        var index = BridgedServers.Of(Host.Run).All.OfType<PostgresServer>().Count() - 1;
-        _real = new RealPostgres(index);
+        var servers = BridgedServers.Of(Host.Run);
+        var lease = PostgresLauncher.Rent(servers.Variable(PostgresLauncher.Variable));
+        _real = new RealPostgres(lease, servers.All.OfType<PostgresServer>().Count() - 1);
         _databases = new PostgresDatabases(_real, StartedAtMicroseconds);
         try
         {
@@ -54,10 +55,15 @@ internal sealed class PostgresServer : BridgedServer
     public override IRequestFramer NewFramer() => new PostgresFramer(Real.IsShared);
 
     /// <summary>Returns the statement that fills the view testbed_sessions.</summary>
-    public string SessionsSql() =>
-        $"set testbed.sessions = '[{string.Join(',', LoggedIn.Select(static one => one.Backend!.ToJson()))}]';";
+    public string SessionsSql()
+    {
+        var rows = LoggedIn.Select(static one => one.Backend!.ToJson());
+        return $"set testbed.sessions = '[{CallWords.List(rows)}]';";
+    }
 
-    /// <summary>Carries out a notice of pg_terminate_backend or pg_cancel_backend; false for others.</summary>
+    /// <summary>
+    /// Carries out a notice of pg_terminate_backend or pg_cancel_backend; false for others.
+    /// </summary>
     public bool TrySignal(string[] words)
     {
         if (words is not [PostgresBackend.NoticeMark, ("terminate" or "cancel") and var action, var pid])

@@ -26,7 +26,9 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
 
     public override void Terminate() => EndWith(PostgresError.Terminated);
 
-    /// <summary>Cancels the running statement, if any. A COMMIT goes on, as one that waits for a disk.</summary>
+    /// <summary>
+    /// Cancels the running statement, if any. A COMMIT goes on, as one that waits for a disk.
+    /// </summary>
     public void Cancel()
     {
         if (Delayed is PostgresBatch { Access: not null } batch && !EndsTransaction(batch))
@@ -61,7 +63,10 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
         {
             var transaction = _transaction;
             _isInTransaction = true;
-            Later(SessionTimeouts.Transaction, PostgresError.TransactionTimeout, () => _transaction == transaction);
+            Later(
+                SessionTimeouts.Transaction,
+                PostgresError.TransactionTimeout,
+                () => _transaction == transaction);
         }
         var turn = _turn;
         Later(

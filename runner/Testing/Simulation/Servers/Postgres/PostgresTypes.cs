@@ -53,14 +53,16 @@ internal static class PostgresTypes
         {
             return (T)To(typeof(T), row[0])!;
         }
-        var constructor = type.GetConstructors().FirstOrDefault(one => one.GetParameters().Length == row.Length);
+        var constructor =
+            type.GetConstructors().FirstOrDefault(one => one.GetParameters().Length == row.Length);
         if (isValue || constructor is null)
         {
             throw new InvalidCastException(
                 $"The query has {CallWords.Count(row.Length, "column")}, which do not fit {type.Name}. Give "
                 + "it a tuple or a record with as many members.");
         }
-        var arguments = constructor.GetParameters().Zip(row, static (to, value) => To(to.ParameterType, value));
+        var arguments =
+            constructor.GetParameters().Zip(row, static (to, value) => To(to.ParameterType, value));
         return (T)constructor.Invoke([.. arguments]);
     }
 

@@ -11,7 +11,9 @@ namespace Testbed.Testing.Simulation;
 /// The real server of one simulated one. Creates its databases, and removes them after the run. On a private
 /// server they have the programs' names. On a shared server they have names that only Testbed uses.
 /// </summary>
-internal sealed class RealPostgres : IDisposable
+/// <param name="lease">The server, which this object gives back.</param>
+/// <param name="index">Counts the run's PostgreSQL servers from 0.</param>
+internal sealed class RealPostgres(ServerLease lease, int index) : IDisposable
 {
     private const string ControlDatabase = "testbed_control";
     private const string RunPattern = "^testbed_run_[0-9a-f]{16}$";
@@ -23,16 +25,11 @@ internal sealed class RealPostgres : IDisposable
 
     private static readonly string Catalog = ReadCatalog();
 
-    private readonly ServerLease _lease = PostgresLauncher.Rent();
     private readonly HashSet<string> _users = [];
-    private readonly int _index;
     private PostgresLink? _control;
     private int _version;
 
-    /// <param name="index">Counts the run's PostgreSQL servers from 0.</param>
-    public RealPostgres(int index) => _index = index;
-
-    public bool IsShared => !_lease.Address.IsPrivate;
+    public bool IsShared => !lease.Address.IsPrivate;
 
     /// <summary>A session outside the run's databases.</summary>
     public PostgresLink Control => _control!;
@@ -41,13 +38,15 @@ internal sealed class RealPostgres : IDisposable
     public void Open()
     {
         _control = IsShared ? OpenShared() : OpenPrivate();
-        var facts = Control.Query("select current_setting('server_version_num'), current_setting('is_superuser')");
+        var facts =
+            Control.Query("select current_setting('server_version_num'), current_setting('is_superuser')");
         _version = int.Parse(facts[0][0]!, CultureInfo.InvariantCulture) / 10_000;
         if (_version < VersionMin || facts[0][1] != "on")
         {
-            throw new IOException($"It must have version {VersionMin} or later, and the user must be a superuser.");
+            throw new IOException(
+                $"It must have version {VersionMin} or later, and the user must be a superuser.");
         }
-        if (IsShared && _index == 0)
+        if (IsShared && index == 0)
         {
             TakeTurn();
             Drop(NamesLike(RunPattern));    // those of a test that was killed
@@ -55,7 +54,7 @@ internal sealed class RealPostgres : IDisposable
     }
 
     public string RealName(string database) =>
-        IsShared ? $"testbed_run_{StableHash.Of($"{_index} {database}"):x16}" : database;
+        IsShared ? $"testbed_run_{StableHash.Of($"{index} {database}"):x16}" : database;
 
     /// <summary>Opens a session that depends on neither real time nor the server's own settings.</summary>
     /// <param name="database">The real name.</param>
@@ -63,8 +62,8 @@ internal sealed class RealPostgres : IDisposable
     /// <param name="settings">Further names and values in turns.</param>
     public PostgresLink Connect(string database, string? user, params IEnumerable<string> settings)
     {
-        user = IsShared || user is null ? _lease.Address.User : user;
-        if (user != _lease.Address.User && _users.Add(user))
+        user = IsShared || user is null ? lease.Address.User : user;
+        if (user != lease.Address.User && _users.Add(user))
         {
             // The schema may have created this role with fewer rights.
             Control.TryQuery($"create role {SqlRewriter.Name(user)} superuser login", out _);
@@ -80,7 +79,7 @@ internal sealed class RealPostgres : IDisposable
             ]
             : [];
         return new PostgresLink(
-            _lease.Address with { Database = database, User = user },
+            lease.Address with { Database = database, User = user },
             [.. own, "synchronize_seqscans", "off", .. settings]);
     }
 
@@ -89,7 +88,9 @@ internal sealed class RealPostgres : IDisposable
         .Query($"select oid from pg_database where datname = {SqlRewriter.Literal(database)}")
         .FirstOrDefault()?[0];
 
-    /// <summary>Returns the name of a template with the catalog and this schema. Later runs reuse it.</summary>
+    /// <summary>
+    /// Returns the name of a template with the catalog and this schema. Later runs reuse it.
+    /// </summary>
     public string TemplateOf(string schema, long nowMicroseconds)
     {
         var template = $"testbed_template_{StableHash.Of($"{Catalog}{nowMicroseconds} {schema}"):x16}";
@@ -97,7 +98,7 @@ internal sealed class RealPostgres : IDisposable
         {
             return template;
         }
-        if (_index == 0 && NamesLike(TemplatePattern) is { Count: >= TemplatesMax } old)
+        if (index == 0 && NamesLike(TemplatePattern) is { Count: >= TemplatesMax } old)
         {
             Drop(old);
         }
@@ -155,7 +156,7 @@ internal sealed class RealPostgres : IDisposable
     {
         try
         {
-            if (_control is not null && IsShared && _index == 0)
+            if (_control is not null && IsShared && index == 0)
             {
                 Drop(NamesLike(RunPattern));
             }
@@ -167,15 +168,16 @@ internal sealed class RealPostgres : IDisposable
         catch (IOException)
         {
             // The next run gets a new private server, or cleans the shared one.
-            _lease.Discard();
+            lease.Discard();
         }
         _control?.Dispose();
-        _lease.Dispose();
+        lease.Dispose();
     }
 
     private static string ReadCatalog()
     {
-        using var reader = new StreamReader(typeof(RealPostgres).Assembly.GetManifestResourceStream("Catalog.sql")!);
+        using var reader =
+            new StreamReader(typeof(RealPostgres).Assembly.GetManifestResourceStream("Catalog.sql")!);
         return reader.ReadToEnd();
     }
 
@@ -188,7 +190,7 @@ internal sealed class RealPostgres : IDisposable
         }
         catch (PostgresRefusalException)
         {
-            return Connect(_lease.Address.Database, null);
+            return Connect(lease.Address.Database, null);
         }
     }
 

@@ -23,7 +23,9 @@ public sealed class SimulatedPostgres
     /// <exception cref="InvalidOperationException">PostgreSQL has refused the query.</exception>
     public IReadOnlyList<object?[]> Query(string sql) => Run(sql, isWrite: false);
 
-    /// <summary>Returns the values of one column, or the rows as tuples or records with their columns.</summary>
+    /// <summary>
+    /// Returns the values of one column, or the rows as tuples or records with their columns.
+    /// </summary>
     /// <inheritdoc cref="Query(string)" path="/exception"/>
     public IReadOnlyList<T> Query<T>(string sql) => [.. Query(sql).Select(PostgresTypes.ToObject<T>)];
 
@@ -38,7 +40,8 @@ public sealed class SimulatedPostgres
         {
             throw new InvalidOperationException($"The test {words}");
         }
-        server.HasSessionReaders |= statements.Any(static one => one is { Verb: "create", SeesSessions: true });
+        server.HasSessionReaders |=
+            statements.Any(static one => one is { Verb: "create", SeesSessions: true });
     }
 
     private static List<object?[]> Run(PostgresLink link, string prelude, string sql)
@@ -53,11 +56,13 @@ public sealed class SimulatedPostgres
                 : error.Field('C') == PostgresError.LockTimeout.Code
                     ? "A program holds a lock that it needs. Let time pass first."
                 : new PostgresRefusalException(error).Message;
-            throw new InvalidOperationException($"The test's SQL \"{CallWords.Short(sql)}\" has failed. {reason}");
+            throw new InvalidOperationException(
+                $"The test's SQL \"{CallWords.Short(sql)}\" has failed. {reason}");
         }
         return rows.TrueForAll(row => row.Length == types.Count)
             ? rows.ConvertAll(row => row.Zip(types, PostgresTypes.Parse).ToArray())
-            : throw new InvalidOperationException("The test's SQL has several results. Give each its own Query.");
+            : throw new InvalidOperationException(
+                "The test's SQL has several results. Give each its own Query.");
     }
 
     private List<object?[]> Run(string sql, bool isWrite)

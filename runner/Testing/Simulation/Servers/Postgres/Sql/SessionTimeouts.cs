@@ -28,8 +28,8 @@ internal sealed class SessionTimeouts
 
     /// <summary>Defines all the settings, keeps the values that they have, and returns them.</summary>
     public static string DefiningSql { get; } = string.Concat(Names.Select(static name =>
-        $"select real_set_config('{Prefix}{name}', coalesce(real_current_setting('{Prefix}{name}', true), ''), "
-        + "false);"));
+        $"select real_set_config('{Prefix}{name}', "
+        + $"coalesce(real_current_setting('{Prefix}{name}', true), ''), false);"));
 
     /// <summary>Returns the values. Unlike a query, SHOW gives a transaction no snapshot.</summary>
     public static string ShowingSql { get; } =
@@ -61,7 +61,8 @@ internal sealed class SessionTimeouts
     public void Apply(SqlStatement statement)
     {
         var at = statement[1].Word is "local" or "session" ? 2 : 1;
-        if (statement.Verb == "set" && Names.Contains(statement[at].Value) && ValueAt(statement, at) is { } ms)
+        if (statement.Verb == "set" && Names.Contains(statement[at].Value)
+            && ValueAt(statement, at) is { } ms)
         {
             _msByName[statement[at].Value] = ms;
         }

@@ -118,7 +118,8 @@ internal sealed class SqlRewriter
                 Replace(token, token, SessionTimeouts.Prefix + token.Value);
                 break;
             case "show":
-                Replace(statement[verbAt], token, $"select current_setting('{token.Value}') as {token.Value}");
+                Replace(
+                    statement[verbAt], token, $"select current_setting('{token.Value}') as {token.Value}");
                 break;
             default:
                 break;

@@ -63,7 +63,8 @@ internal sealed class SqlStatement
         && Body?.Mentions("commit|rollback") != true;
 
     /// <summary>The calls that take a lock which outlasts a rollback.</summary>
-    public int SessionLockCount => _tokens.Count(static one => ShimTable.Matches("pg_advisory_lock*", one.Word))
+    public int SessionLockCount =>
+        _tokens.Count(static one => ShimTable.Matches("pg_advisory_lock*", one.Word))
         + (Body?.SessionLockCount ?? 0);
 
     /// <summary>Returns a token of the kind None outside the statement.</summary>
@@ -104,7 +105,8 @@ internal sealed class SqlStatement
     private string? FindServerWidePart() =>
         Find(static (first, second) => (first, second) switch
         {
-            ("create" or "alter" or "drop", "role" or "user" or "group" or "database" or "tablespace") => true,
+            ("create" or "alter" or "drop", "role" or "user" or "group" or "database" or "tablespace") =>
+                true,
             ("drop" or "reassign", "owned") => true,
             _ => false,
         })
@@ -117,7 +119,8 @@ internal sealed class SqlStatement
         {
             if (this[at].Word is "grant" or "revoke" or "comment" && BeginsAt(at))
             {
-                var rest = _tokens.Skip(at).Select(static one => one.Word).TakeWhile(static one => one != ";");
+                var rest = _tokens.Skip(at).Select(static one => one.Word)
+                    .TakeWhile(static one => one != ";");
                 var kind = rest.SkipWhile(static one => one != "on").ElementAtOrDefault(1);
                 if (kind is null or "database" or "role" or "tablespace" or "parameter")
                 {

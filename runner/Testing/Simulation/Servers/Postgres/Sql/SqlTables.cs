@@ -12,8 +12,9 @@ internal sealed class SqlTables
     private const string Catalogs = "pg_*|information_schema";
 
     /// <summary>A call of another function may write, so it counts as a write.</summary>
-    private const string PureFunctions = "pg_*|current_*|to_*|txid_*|*_timestamp|version|now|exists|count|cast"
-        + "|coalesce|extract|nextval|currval|lastval|set_config|random|gen_random_uuid|has_*|not|case|array";
+    private const string PureFunctions = "pg_*|current_*|to_*|txid_*|*_timestamp|version|now|exists|count"
+        + "|coalesce|extract|nextval|currval|lastval|set_config|random|gen_random_uuid|has_*|not|case|array"
+        + "|cast";
 
     private readonly SqlStatement _statement;
 

@@ -1,0 +1,126 @@
+using System;
+using System.Threading.Tasks;
+using Npgsql;
+using Testbed.Testing.Simulation;
+using Xunit;
+
+namespace Testbed.Tests.Databases;
+
+/// <summary>The test's side of UsePostgres: addresses, schemas, queries and their errors.</summary>
+public sealed class UsePostgresTests
+{
+    private const string Schema = "create table t (id int primary key, at timestamptz default now());";
+
+    [ServerTheory(Needs.Postgres)]
+    [InlineData(nameof(QueriesReturnValues))]
+    [InlineData(nameof(ServersAndDatabasesAreApart))]
+    [InlineData(nameof(RowsComeBeforeTheFirstConnection))]
+    [InlineData(nameof(ARoleOfTheSchemaKeepsItsRights))]
+    public void The_test_passes_twice(string test)
+    {
+        Assert.Null(Worlds.Run(GetType(), test, []).World.Violation);
+        Assert.Null(Worlds.Run(GetType(), test, []).World.Violation);
+    }
+
+    [ServerTheory(Needs.Postgres)]
+    [InlineData(nameof(WithoutTheLine), "cluster.UsePostgres(\"orders-db:6543\");")]
+    [InlineData(nameof(WithABadSchema), "line 2 of the schema. 42601: syntax error at or near \"tabel\"")]
+    [InlineData(nameof(WithAUrl), "The URL of a real server goes into TESTBED_POSTGRES")]
+    [InlineData(nameof(WithTwoUnnamedDatabases), "The programs use the databases a, b. Say which")]
+    [InlineData(nameof(WithAlterSystem), "sent ALTER SYSTEM to PostgreSQL, which the simulator cannot")]
+    [InlineData(nameof(WithALockedTable), "A program holds a lock that it needs.")]
+    public void A_mistake_is_named(string test, string words) =>
+        Assert.Contains(words, $"{Worlds.Run(GetType(), test, []).World.Violation?.Promise}");
+
+    private static async Task<string> Ask(string connection, string sql)
+    {
+        await using var one = new NpgsqlConnection($"Username=app;Password=secret;{connection}");
+        await one.OpenAsync();
+        return await Sessions.Run(one, sql);
+    }
+
+    private static void QueriesReturnValues(SimulatedCluster cluster)
+    {
+        var database = cluster.UsePostgres(schemaSql: $"\uFEFF-- saved on Windows\r\n{Schema}\r\n");
+        database.Execute("insert into t values (1), (2)");
+
+        Assert.Equal([1, 2], database.Query<int>("select id from t order by id"));
+        Assert.Equal(2, database.Query<int>("select count(*) from t")[0]);
+        Assert.Equal((1L, "a", null), database.Query<(long, string, int?)>("select 1, 'a', null")[0]);
+        Assert.Equal([true, 1.5m, "{}", null], database.Query("select true, 1.5, '{}'::jsonb, null")[0]);
+        var stamp = database.Query<DateTimeOffset>("select at from t")[0];
+        Assert.Equal(cluster.UtcNow, stamp, TimeSpan.FromMicroseconds(1));
+        Assert.Throws<InvalidCastException>(() => database.Query<int>("select 1, 2"));
+        Assert.Throws<InvalidCastException>(() => database.Query<int>("select null"));
+        var error = Assert.Throws<InvalidOperationException>(() => database.Query("table u"));
+        Assert.Contains("42P01", error.Message);
+    }
+
+    private static async Task ServersAndDatabasesAreApart(SimulatedCluster cluster)
+    {
+        var shop = cluster.UsePostgres("db:5432/shop", Schema);
+        var stock = cluster.UsePostgres("DB/stock", Schema);
+        var other = cluster.UsePostgres("localhost:5433", Schema);
+
+        await Ask("Host=db;Database=shop;SSL Mode=Require", "insert into t values (1)");
+        await Ask("Host=db;Database=stock;SSL Mode=Disable", "insert into t values (2)");
+        await Ask("Host=127.0.0.1;Port=5433;Database=shop", "insert into t values (3)");
+
+        Assert.Equal([1], shop.Query<int>("select id from t"));
+        Assert.Equal([2], stock.Query<int>("select id from t"));
+        Assert.Equal([3], other.Query<int>("select id from t"));
+        Assert.Equal("42P01", await Ask("Host=db;Database=third", "table t"));
+    }
+
+    private static async Task RowsComeBeforeTheFirstConnection(SimulatedCluster cluster)
+    {
+        var database = cluster.UsePostgres(schemaSql: Schema);
+        database.Execute("insert into t values (7)");
+
+        Assert.Equal("postgres", await Ask("Host=a;Database=postgres", "select current_database()"));
+        Assert.Equal("app,7", await Ask("Host=b;Database=shop", "delete from t returning user, id"));
+        Assert.Empty(database.Query("table t"));
+    }
+
+    private static async Task ARoleOfTheSchemaKeepsItsRights(SimulatedCluster cluster)
+    {
+        cluster.UsePostgres("db/shop", $"{Schema} create role app login; grant insert on t to app;");
+
+        Assert.Equal("#1", await Ask("Host=db;Database=shop", "insert into t values (1)"));
+        Assert.Equal("42501", await Ask("Host=db;Database=shop", "table t"));
+    }
+
+    private static Task WithoutTheLine(SimulatedCluster cluster)
+    {
+        _ = cluster.SchemaRegistryUrl;    // makes the test run as a rewritten copy
+        return Ask("Host=orders-db;Port=6543", "select 1");
+    }
+
+    private static void WithABadSchema(SimulatedCluster cluster) =>
+        cluster.UsePostgres(schemaSql: $"{Schema}\ncreate tabel u ()");
+
+    private static void WithAUrl(SimulatedCluster cluster) => cluster.UsePostgres("postgres://db:5432/shop");
+
+    private static async Task WithTwoUnnamedDatabases(SimulatedCluster cluster)
+    {
+        var database = cluster.UsePostgres();
+        await Ask("Host=db;Database=a", "select 1");
+        await Ask("Host=db;Database=b", "select 1");
+        database.Query("select 1");
+    }
+
+    private static Task WithAlterSystem(SimulatedCluster cluster)
+    {
+        cluster.UsePostgres();
+        return Ask("Host=db", "alter system set work_mem = '1GB'");
+    }
+
+    private static async Task WithALockedTable(SimulatedCluster cluster)
+    {
+        var database = cluster.UsePostgres(schemaSql: Schema);
+        await using var one = new NpgsqlConnection("Host=db;Username=app");
+        await one.OpenAsync();
+        await Sessions.Run(one, "begin; lock t");
+        database.Query("table t");
+    }
+}
