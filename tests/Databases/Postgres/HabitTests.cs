@@ -18,6 +18,7 @@ public sealed class HabitTests
         { nameof(LockHabits.WaitersLeaveNoGapInASequence), "#2 #2 1,2,2,3" },
         { nameof(LockHabits.AnAdvisoryLockPassesInOrder), "True got False got True True" },
         { nameof(LockHabits.AnErrorBesideAWaiterFreesTheLocks), "23505 #1 25P02" },
+        { nameof(LockHabits.ASecondWaiterKeepsItsSnapshot), "0" },
         { nameof(LockHabits.ACommitWaitsForADeferredKey), "#0 #0 1" },
         { nameof(SessionHabits.AllClocksAgreeWithTheProgram), "12,True" },
         { nameof(SessionHabits.TextStaysText), "it's current_date,5s,; current_time" },
@@ -34,6 +35,19 @@ public sealed class HabitTests
     public void The_bridge_gives_the_result(string habit, string expected) =>
         Assert.Equal(expected, Worlds.Simulated(TypeOf(habit), habit));
 
+    /// <summary>
+    /// The backends of a shared server cannot be suspended, so the bridge takes batches back.
+    /// </summary>
+    [ServerTheory(Needs.Postgres)]
+    [InlineData(nameof(LockHabits.FirstWaiterFindsTheDeadlock), "#1 40P01")]
+    [InlineData(nameof(LockHabits.LateWaiterFindsTheDeadlock), "40P01 #1")]
+    [InlineData(nameof(LockHabits.WaitersLeaveNoGapInASequence), "#2 #2 1,2,2,3")]
+    [InlineData(nameof(LockHabits.AnAdvisoryLockPassesInOrder), "True got False got True True")]
+    [InlineData(nameof(LockHabits.AnErrorBesideAWaiterFreesTheLocks), "23505 #1 25P02")]
+    [InlineData(nameof(LockHabits.ASecondWaiterKeepsItsSnapshot), "2")]
+    public void A_shared_server_gives_the_result(string habit, string expected) =>
+        Assert.Equal(expected, Worlds.Simulated(seed: 1, isShared: true, TypeOf(habit), habit).Result);
+
     [ServerTheory(Needs.Postgres | Needs.LongTests)]
     [MemberData(nameof(Habits))]
     public async Task The_server_alone_gives_the_result(string habit, string expected) =>
@@ -43,7 +57,8 @@ public sealed class HabitTests
     public void Random_values_follow_the_seed()
     {
         var runs = new ulong[] { 1, 1, 2 }
-            .Select(static seed => Worlds.Simulated(seed, typeof(SessionHabits), "RandomValues"))
+            .Select(static seed =>
+                Worlds.Simulated(seed, isShared: false, typeof(SessionHabits), "RandomValues"))
             .Select(static run => run.Result.Split(','))
             .ToList();
 

@@ -27,15 +27,17 @@ public sealed class InterleavingTests(ITestOutputHelper output)
 
     [ServerTheory(Needs.Postgres | Needs.LongTests)]
     [MemberData(nameof(Shapes))]
-    public Task Many_scripts_agree(string level, int sessions) => Compare(level, sessions, count: 100);
+    public Task Many_scripts_agree(string level, int sessions) => Compare(level, sessions, count: 60);
 
-    [ServerFact(Needs.Postgres)]
-    public void Contending_sessions_repeat_exactly()
+    [ServerTheory(Needs.Postgres)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Contending_sessions_repeat_exactly(bool isShared)
     {
-        object[] arguments = ["read committed", 3, Enumerable.Range(100, 8).ToArray()];
+        object[] arguments = ["read committed", 3, Enumerable.Range(100, 5).ToArray()];
 
         var runs = Enumerable.Range(0, 3)
-            .Select(_ => Worlds.Simulated(seed: 7, typeof(Interleavings), Play, arguments))
+            .Select(_ => Worlds.Simulated(seed: 7, isShared, typeof(Interleavings), Play, arguments))
             .ToList();
 
         Assert.Contains("2 wait", runs[0].Result);

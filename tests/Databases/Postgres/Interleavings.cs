@@ -50,12 +50,7 @@ internal sealed class Interleavings(Sessions sessions, string level, int session
             _isInTransaction[open] = false;
             await Step(open, "commit");
         }
-
-        // A second waiter draws the values of sequences when it goes on, and so may get later ones.
-        var log = _lines.Contains("2 wait")
-            ? "select id from log order by id; select who from log order by who"
-            : "select * from log order by id";
-        var rows = await Run(sessions.Observer, $"select * from t order by id; {log}");
+        var rows = await Run(sessions.Observer, "select * from t order by id; select * from log order by id");
         return $"{string.Join(" | ", _lines)} | {rows}";
     }
 

@@ -103,6 +103,17 @@ internal static class LockHabits
         return $"{await Run(s.A, "insert into t values (2, 0)")} {await waiter} {await Run(s.A, "select 1")}";
     }
 
+    public static async Task<string> ASecondWaiterKeepsItsSnapshot(string connection)
+    {
+        await using var s = await Open(connection);
+        await Run(s.A, "begin;" + Bump(1) + Bump(2));
+        var second = await s.Block(s.B, "select from t where id = 1 for update");
+        var third = await s.Block(s.C, "update t set n = (select sum(n) from t) where id = 2 returning n");
+        await Run(s.A, "commit");
+        await second;
+        return await third;
+    }
+
     public static async Task<string> ACommitWaitsForADeferredKey(string connection)
     {
         await using var s = await Open(connection);

@@ -16,13 +16,16 @@ namespace Testbed.Tests.Databases;
 internal sealed class Worlds(string type, string method, object[] arguments, List<string> results)
 {
     public static string Simulated(Type type, string method, params object[] arguments) =>
-        Simulated(seed: 1, type, method, arguments).Result;
+        Simulated(seed: 1, isShared: false, type, method, arguments).Result;
 
     public static (string Result, ulong Hash) Simulated(
-        ulong seed, Type type, string method, params object[] arguments)
+        ulong seed, bool isShared, Type type, string method, params object[] arguments)
     {
         List<string> results = [];
-        var run = Run(typeof(Worlds), nameof(Test), [type.FullName, method, arguments, results], seed);
+        using var lease = isShared ? PostgresLauncher.Rent(null) : null;
+        var shared = lease is null ? null : $"Host={FolderOf(lease)};Database=template1";
+        var run =
+            Run(typeof(Worlds), nameof(Test), [type.FullName, method, arguments, results], seed, shared);
         Assert.True(run.World.Violation is null, $"{run.World.Violation}\n{run.Error}");
         return (Assert.Single(results), run.World.Trace.Hash.Value);
     }
@@ -52,8 +55,8 @@ internal sealed class Worlds(string type, string method, object[] arguments, Lis
         }
         try
         {
-            var folder = Path.GetDirectoryName($"{lease.Address.EndPoint}");
-            return await Invoke(type, method, $"Host={folder};Username=postgres;Database=direct", arguments);
+            var connection = $"Host={FolderOf(lease)};Username=postgres;Database=direct";
+            return await Invoke(type, method, connection, arguments);
         }
         finally
         {
@@ -61,6 +64,8 @@ internal sealed class Worlds(string type, string method, object[] arguments, Lis
             admin.Query("drop database direct (force)");
         }
     }
+
+    private static string? FolderOf(ServerLease lease) => Path.GetDirectoryName($"{lease.Address.EndPoint}");
 
     private static Task<string> Invoke(Type type, string method, string connection, object[] arguments) =>
         (Task<string>)type.GetMethod(method)!

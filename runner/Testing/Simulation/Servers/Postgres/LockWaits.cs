@@ -8,8 +8,9 @@ namespace Testbed.Testing.Simulation;
 
 /// <summary>
 /// Lets the backends of a server run one at a time, and decides their waits in virtual time. Two backends
-/// that wake up together would race in real time, so only one may really wait for a lock. Any further batch
-/// that blocks is taken back, and is sent again when its lock may be free.
+/// that wake up together would race in real time, so each waiting one is suspended until its turn. Where that
+/// is not possible, only one may really wait. Any further batch that blocks is then taken back, and is sent
+/// again when its lock may be free.
 /// </summary>
 internal sealed class LockWaits(PostgresServer server)
 {
@@ -36,6 +37,11 @@ internal sealed class LockWaits(PostgresServer server)
     {
         _pids[backend.RealPid] = backend.Session.Pid;
         backend.Begin(batch);
+        if (batch.Statements.Any(static one => one.ServerWidePart is not null))
+        {
+            // DROP DATABASE waits for an answer of each backend.
+            _open.ForEach(static one => one.IsSuspended = false);
+        }
         Send(backend);
         _open.Add(backend);
         Settle(backend);
@@ -132,7 +138,7 @@ internal sealed class LockWaits(PostgresServer server)
         {
             backend.Database.SetClock(server.NowMicroseconds);
         }
-        backend.Send(mustBeUndoable: Waiting.Any() && backend.DueError is null);
+        backend.Send(mustBeUndoable: !server.Real.CanSuspend && Waiting.Any() && backend.DueError is null);
     }
 
     /// <summary>
@@ -163,14 +169,16 @@ internal sealed class LockWaits(PostgresServer server)
                     backend.Wait?.Blockers.Any(old => blockers.Exists(one => one.Backend == old.Backend));
                 backend.Wait = isSame == true ? backend.Wait! : new LockWait(blockers);
                 backend.Wait.Blockers = blockers;
+                backend.IsSuspended = server.Real.CanSuspend;
                 return CallWords.List(blockers.Select(static one => one.Backend.RealPid));
             }
+            backend.IsSuspended = false;
             if (Environment.TickCount64 > limit)
             {
                 throw new IOException($"A statement has not ended after {RealLink.PatienceMs / 1_000} s.");
             }
         }
-        backend.Wait = null;
+        (backend.Wait, backend.IsSuspended) = (null, false);
         return "";
     }
 

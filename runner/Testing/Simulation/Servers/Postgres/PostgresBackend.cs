@@ -76,6 +76,22 @@ internal sealed class PostgresBackend : IDisposable
     /// <summary>True from <see cref="Send"/> until anything else has happened on the server.</summary>
     public bool CanBeTakenBack { get; set; }
 
+    /// <summary>
+    /// True while the backend's process is stopped, so that it cannot use a lock that it gets.
+    /// </summary>
+    public bool IsSuspended
+    {
+        get;
+        set
+        {
+            if (field != value)
+            {
+                field = value;
+                (value ? BackendSignals.Suspend : (Action<int>)BackendSignals.Resume)(RealPid);
+            }
+        }
+    }
+
     /// <summary>Not null while the batch is in pg_sleep.</summary>
     public BackendSleep? Sleep { get; set; }
 
@@ -101,7 +117,7 @@ internal sealed class PostgresBackend : IDisposable
     }
 
     /// <summary>Sends the batch. A prelude in the same packet gives the backend the virtual time.</summary>
-    /// <param name="mustBeUndoable">True if another backend waits for a lock.</param>
+    /// <param name="mustBeUndoable">True if another backend waits, and cannot be suspended.</param>
     public void Send(bool mustBeUndoable)
     {
         var (batch, isInTransaction) = (Batch!, Status == 'T');
@@ -149,7 +165,7 @@ internal sealed class PostgresBackend : IDisposable
     public void Interrupt()
     {
         _server.Real.Control.Query($"select pg_cancel_backend({RealPid})");
-        Sleep = null;
+        (Sleep, IsSuspended) = (null, false);
         if (!Read(RealLink.PatienceMs))
         {
             throw new IOException("PostgreSQL has ignored a cancellation.");
@@ -239,9 +255,16 @@ internal sealed class PostgresBackend : IDisposable
     /// <summary>Returns when the backend has ended, and has freed its locks.</summary>
     public void Dispose()
     {
-        if (IsBusy)
+        try
         {
-            _server.Real.Control.Query($"select pg_terminate_backend({RealPid})");
+            if (IsBusy)
+            {
+                _server.Real.Control.Query($"select pg_terminate_backend({RealPid})");
+            }
+        }
+        finally
+        {
+            IsSuspended = false;
         }
         _link.Dispose();
         (Batch, Wait, Sleep, IsBusy) = (null, null, null, false);

@@ -31,6 +31,9 @@ internal sealed class RealPostgres(ServerLease lease, int index) : IDisposable
 
     public bool IsShared => !lease.Address.IsPrivate;
 
+    /// <summary>Whether <see cref="BackendSignals"/> reach the server's processes.</summary>
+    public bool CanSuspend => !IsShared && BackendSignals.AreSupported;
+
     /// <summary>A session outside the run's databases.</summary>
     public PostgresLink Control => _control!;
 
