@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Net;
 using System.Net.Http;
 using Confluent.Kafka;
@@ -96,6 +97,26 @@ public sealed class EverydayFaultTests
                 }
             });
             cluster.Produce("in", [1]);
+            cluster.RunUntilQuiet();
+        }));
+
+    [Fact]
+    public void The_search_fails_the_last_commit_of_several_partitions() => Assert.Contains(
+        "The group g had read but not committed in-0 offset 49",
+        LambdaSearch.Passes(new() { MaxTest = 30 }, static cluster =>
+        {
+            cluster.Run("reader", static host =>
+            {
+                using var consumer = host.Consumer<Ignore, int>(BuggyServices.Reading());
+                consumer.Subscribe("in");
+                while (consumer.Consume() is { } record)
+                {
+                    TopicPartitionOffset[] both = [new("in", 0, record.Offset + 1), new("idle", 0, 0)];
+                    _ = Record.Exception(() => consumer.Commit(both));
+                }
+            }).RestartsAfter<KafkaException>();
+            cluster.CreateTopic("idle");
+            cluster.Produce("in", Enumerable.Range(1, 50));
             cluster.RunUntilQuiet();
         }));
 

@@ -37,6 +37,9 @@ internal sealed class CallCoverage(ClusterFaults allowed)
     /// <summary>The session timeout of a group that has several instances; null if there is none.</summary>
     public long? SharedSessionMs { get; private set; }
 
+    /// <summary>The last commit of offsets in the run without faults; null if there is none.</summary>
+    public CallSighting? LastCommit { get; private set; }
+
     /// <summary>Counts a new run. Returns the total interest that a recent run would offer now.</summary>
     public double BeginRun()
     {
@@ -73,6 +76,7 @@ internal sealed class CallCoverage(ClusterFaults allowed)
         var seen = new CallSighting(new CallPoint(call), previous?.Point, way, faults, traits, branches);
         Array.ForEach(traits, trait => trait.Example = trait.Example?.Faults < faults ? trait.Example : seen);
         SharedSessionMs = seen.Point.SharesGroup ? seen.Point.SessionMs : SharedSessionMs;
+        LastCommit = _runCount == 1 && call.Kind == ServiceCallKind.Commit ? seen : LastCommit;
         _recent[0].Add(seen);
         return seen;
     }

@@ -1,5 +1,6 @@
 using System;
 using Testbed.Foundation;
+using Testbed.Sim.Faults;
 
 namespace Testbed.Testing.Simulation;
 
@@ -37,6 +38,11 @@ internal sealed class RunSchedule(ScenarioSettings settings, ulong firstSeed)
         {
             return (First, new RareCallAimer(_coverage, First, faults: 0, random));
         }
+        if (number == settings.MaxTest - 1 && number >= EarlyRuns - 1
+            && FailedLastCommit(random) is { } last)
+        {
+            return (last, new RareCallAimer(_coverage, last, faults: 0, random));
+        }
         if (turn == 0 && _coverage.Revisit(random) is { } earlier)
         {
             earlier = earlier with { Machines = earlier.Faults is [] ? Machines : earlier.Machines };
@@ -71,6 +77,12 @@ internal sealed class RunSchedule(ScenarioSettings settings, ulong firstSeed)
             Inputs = hasBacklog ? $"{one.Inputs}x{BacklogSize}" : one.Inputs,
         };
     }
+
+    /// <summary>No later commit repairs this failure, and the other runs reach it only by chance.</summary>
+    private ScenarioCase? FailedLastCommit(Prng random) =>
+        _coverage.LastCommit is { } seen && seen.Point.WeightOf(CallEffect.Fail, false, settings.Faults) > 0
+            ? First with { Aimed = [seen.Try(CallSide.Before, CallEffect.Fail, random)] }
+            : null;
 
     /// <summary>
     /// Dense inputs fill queues, and no later input repairs a damage. With several instances, inputs must

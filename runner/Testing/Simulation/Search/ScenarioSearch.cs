@@ -84,7 +84,10 @@ internal sealed class ScenarioSearch(ClusterScenario scenario)
             }
             schedule.Machines = Math.Max(schedule.Machines, tried.Run.Services.Count);
             Tally.Add(tried.Run.Journal.Tally);
-            WarnOfUncommittedWork(tried);
+            if (_lagCheckCount < LagChecksMax || number == _settings.MaxTest - 1)
+            {
+                WarnOfUncommittedWork(tried);
+            }
             ticks += tried.Run.World.Now.Ticks;
         }
         if (Tally.FaultsAtWork == 0 && _settings.Faults != ClusterFaults.None)
@@ -100,11 +103,11 @@ internal sealed class ScenarioSearch(ClusterScenario scenario)
     /// <summary>Repeats the run with more time, because many frameworks commit on a timer.</summary>
     private void WarnOfUncommittedWork(Trial passed)
     {
-        if (UncommittedWork.Of(passed.Run).Places.Keys.All(_lagWarnings.ContainsKey)
-            || ++_lagCheckCount > LagChecksMax)
+        if (UncommittedWork.Of(passed.Run).Places.Keys.All(_lagWarnings.ContainsKey))
         {
             return;
         }
+        _lagCheckCount++;
         var longer = Trial.Of(scenario, passed.Case, static run => UncommittedWork.Of(run).GraceMs = 60_000);
         foreach (var (group, place) in UncommittedWork.Of(longer.Run).Places)
         {
