@@ -49,7 +49,8 @@ public sealed class RedisClientTests
             string[] expected =
             [
                 firstLine, "keys: fixed multi plain script sliding", "keys: sliding", "published to 1: goal",
-                "claimed: wash", "locks are free: False False", "locks are free: True True", "end",
+                "claimed: wash", "waited 3 s in vain: True", "locks are free: False False",
+                "locks are free: True True", "end",
             ];
             Assert.Equal(expected, service.Output);
         }

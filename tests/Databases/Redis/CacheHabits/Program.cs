@@ -55,6 +55,10 @@ async Task Messages()
     await Task.Delay(lifetime);
     var claimed = await redis.StreamAutoClaimAsync("jobs", "workers", "bob", 59_000, "0");
     Console.WriteLine($"claimed: {claimed.ClaimedEntries.Single()["name"]}");
+
+    var before = DateTime.UtcNow;
+    var popped = await redis.ExecuteAsync("BLPOP", "none", 3);
+    Console.WriteLine($"waited {(DateTime.UtcNow - before).TotalSeconds:0} s in vain: {popped.IsNull}");
 }
 
 // Both libraries extend their locks in the background, so a lock outlasts its lifetime.
