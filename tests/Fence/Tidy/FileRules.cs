@@ -12,7 +12,7 @@ internal static class FileRules
     [
         ".cs", ".csproj", ".props", ".targets", ".sln", ".md", ".txt", ".json", ".js", ".mjs", ".html",
         ".css", ".py", ".sh", ".properties", ".gz", ".bin", ".editorconfig", ".gitattributes", ".gitignore",
-        ".java", ".yaml", ".service", ".svg", ".slnf", ".png", ".avsc",
+        ".java", ".yaml", ".service", ".svg", ".slnf", ".png", ".avsc", ".sql",
     ];
 
     private const string Entry = ".ci/run";
