@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 
 namespace Testbed.Testing.Simulation;
 
@@ -27,6 +28,10 @@ public sealed class SimulatedSqlite
         }
         return rows;
     });
+
+    /// <summary>Returns the values of one column, or the rows as tuples or records.</summary>
+    /// <inheritdoc cref="Query(string)" path="/exception"/>
+    public IReadOnlyList<T> Query<T>(string sql) => [.. Query(sql).Select(QueryRows.ToObject<T>)];
 
     /// <summary>Runs and commits statements. Returns the number of changed rows.</summary>
     /// <exception cref="InvalidOperationException">No program has opened the database yet.</exception>

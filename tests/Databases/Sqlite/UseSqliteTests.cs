@@ -23,8 +23,8 @@ public sealed class UseSqliteTests
         cluster.Produce("deliveries", numbers, number => number);
         cluster.RunUntilQuiet();
 
-        Assert.Equal(numbers.Count, database.Query("select Id from Deliveries").Count);
-        Assert.Equal([(long)numbers.Count], database.Query("select Count from Stock").Single());
+        Assert.Equal(numbers, database.Query<int>("select Number from Deliveries order by Number"));
+        Assert.Equal([numbers.Count], database.Query<int>("select Count from Stock"));
     }
 
     [ClusterProperty(MaxTest = 1)]
@@ -66,10 +66,11 @@ public sealed class UseSqliteTests
         cluster.Produce("deliveries", [7]);
         cluster.RunUntilQuiet();
 
-        var row = database.Query("select Id, ArrivedAt, Note from Deliveries").Single();
-        Assert.NotEqual(Guid.Empty, Guid.Parse((string)row[0]!));
-        Assert.InRange(DateTimeOffset.Parse((string)row[1]!), start, cluster.UtcNow);
-        Assert.Null(row[2]);
+        var (arrivedAt, note) =
+            database.Query<(DateTimeOffset, string?)>("select ArrivedAt, Note from Deliveries").Single();
+        Assert.NotEqual(Guid.Empty, database.Query<Guid>("select Id from Deliveries").Single());
+        Assert.InRange(arrivedAt, start, cluster.UtcNow);
+        Assert.Null(note);
         Assert.Contains("created: True", service.Output);
     }
 

@@ -27,7 +27,7 @@ public sealed class SimulatedPostgres
     /// Returns the values of one column, or the rows as tuples or records with their columns.
     /// </summary>
     /// <inheritdoc cref="Query(string)" path="/exception"/>
-    public IReadOnlyList<T> Query<T>(string sql) => [.. Query(sql).Select(PostgresTypes.ToObject<T>)];
+    public IReadOnlyList<T> Query<T>(string sql) => [.. Query(sql).Select(QueryRows.ToObject<T>)];
 
     /// <summary>Runs statements in one transaction, for example to insert the first rows.</summary>
     /// <exception cref="InvalidOperationException">PostgreSQL has refused a statement.</exception>
