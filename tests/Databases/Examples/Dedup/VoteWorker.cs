@@ -44,15 +44,16 @@ public sealed class VoteWorker(IConnectionMultiplexer redis) : BackgroundService
     /// <summary>One transaction sets the mark and counts, so that no crash can separate the two.</summary>
     private async Task<bool> TryCount(int vote)
     {
+        var mark = $"seen:{vote}";
         var transaction = redis.GetDatabase().CreateTransaction();
-        transaction.AddCondition(Condition.KeyNotExists($"seen:{vote}"));
-        _ = transaction.StringSetAsync($"seen:{vote}", 1, Memory);
+        transaction.AddCondition(Condition.KeyNotExists(mark));
+        _ = transaction.StringSetAsync(mark, 1, Memory);
         _ = transaction.StringIncrementAsync("total");
         _ = transaction.ListRightPushAsync("counted", vote);
         try
         {
-            await transaction.ExecuteAsync();    // false if the vote is already counted
-            return true;
+            // The result is also false if Redis could not check the condition, as while it loads its data.
+            return await transaction.ExecuteAsync() || await redis.GetDatabase().KeyExistsAsync(mark);
         }
         catch (Exception error) when (error is RedisException or RedisTimeoutException)
         {
