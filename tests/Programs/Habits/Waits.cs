@@ -59,6 +59,16 @@ public static class Waits
         }
     }
 
+    public static async Task BlockingAfterAnAsyncWaiter()
+    {
+        using var semaphore = new SemaphoreSlim(0);
+        var first = semaphore.WaitAsync();
+        _ = semaphore.Wait(Ms / 2)
+            || semaphore.Wait(TimeSpan.FromMilliseconds(Ms / 2), CancellationToken.None);
+        semaphore.Release();
+        await first;
+    }
+
     public static async Task AsyncTimeouts()
     {
         using var semaphore = new SemaphoreSlim(0);

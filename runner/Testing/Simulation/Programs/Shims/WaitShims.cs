@@ -55,6 +55,25 @@ internal static class WaitShims
     [FiltersArgument("name", "System.Threading.Mutex|System.Threading.Semaphore|*.EventWaitHandle::.ctor")]
     public static string? WithoutName(string? name) => null;
 
+    public static bool Wait(SemaphoreSlim self, int ms) => Wait(self, ms, default);
+
+    public static bool Wait(SemaphoreSlim self, TimeSpan time) => Wait(self, time, default);
+
+    public static bool Wait(SemaphoreSlim self, int ms, CancellationToken token) =>
+        Wait(self, TimeSpan.FromMilliseconds(ms), token);
+
+    /// <summary>After an asynchronous waiter, the runtime would start a real timer.</summary>
+    public static bool Wait(SemaphoreSlim self, TimeSpan time, CancellationToken token)
+    {
+        if (time != TimeSpan.FromMilliseconds(ServiceContext.UntilDeadlineMs) || self.CurrentCount > 0
+            || Fiber.Current is not { Deadline: { } deadline } fiber)
+        {
+            return self.Wait(time, token);
+        }
+        var left = TimeSpan.FromMilliseconds(deadline.MsSince(fiber.Process.Shard.Now));
+        return WaitAsync(self, left, token).GetAwaiter().GetResult();
+    }
+
     public static Task<bool> WaitAsync(SemaphoreSlim self, int ms) => WaitAsync(self, ms, default);
 
     public static Task<bool> WaitAsync(SemaphoreSlim self, TimeSpan time) => WaitAsync(self, time, default);
