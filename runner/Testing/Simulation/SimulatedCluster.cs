@@ -159,7 +159,7 @@ public sealed class SimulatedCluster
     {
         _run.LaunchServices();
         var check = new QuietCheck(_run, quietFor ?? QuietDefault);
-        _run.SleepWhile(check.Unfinished);
+        _run.SleepWhile(check.Unfinished, extraMs: (long)(quietFor?.TotalMilliseconds ?? 0));
         UncommittedWork.Of(_run).OnQuiet();
         if (_run.ExtraQuiet > TimeSpan.Zero)
         {

@@ -42,6 +42,17 @@ public sealed class EverydayFaultTests
         });
 
     [Fact]
+    public void A_long_wait_for_quiet_is_no_hang() => LambdaSearch.Passes(
+        LambdaSearch.With("fail,101,before,fake,db.save,1,0"),
+        static cluster =>
+        {
+            Save(cluster, static _ => { });
+            var before = cluster.Elapsed;
+            cluster.RunUntilQuiet(TimeSpan.FromMinutes(11));
+            Assert.InRange((cluster.Elapsed - before).TotalMinutes, 11, 14);
+        });
+
+    [Fact]
     public void A_fault_does_not_excuse_an_exception_that_stays() => Assert.Contains(
         $"Verdict: {ScenarioPromises.ServiceRuns}",
         LambdaSearch.Fails(

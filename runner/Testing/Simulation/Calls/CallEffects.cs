@@ -73,6 +73,10 @@ internal sealed class CallEffects : IMessageWatcher
                 call.Hold = _run.Races.Hold(call, fault.ForMs, told);
                 _run.Aimed.Failing.OnTrouble(fault.Node, fault.ForMs);
                 break;
+            case CallEffect.Slow when call.Server is not null:
+                _run.Races.Hold(call, fault.ForMs, told);    // only finds the rivals for the story
+                BeginTrouble(fault, call);
+                break;
             case CallEffect.Suspend:
                 Suspend(node, process, _run.Races.Hold(call, fault.ForMs, told));
                 process.GiveWay();

@@ -236,7 +236,8 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
     /// </summary>
     /// <param name="reason">Returns why the test still waits, or null.</param>
     /// <param name="checkMs">The interval between checks; 0 to check after each event.</param>
-    public void RunWhile(Func<string?> reason, long checkMs = CheckMs)
+    /// <param name="extraMs">The time by which the run may wait longer than usual.</param>
+    public void RunWhile(Func<string?> reason, long checkMs = CheckMs, long extraMs = 0)
     {
         var limit = Instant.Max(World.Now, HealsAt).PlusMs(PatienceMs);
         BeginSteps();
@@ -251,7 +252,7 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
         }
         while (reason() is { } words)
         {
-            FailIfLate(ref limit, words);
+            FailIfLate(ref limit, words, extraMs);
             Advance(World.Now.PlusMs(checkMs > 0 ? checkMs : CheckMs));
         }
         ThrowIfEnded();
@@ -261,12 +262,13 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
     /// Like <see cref="RunWhile"/>, for a reason that runs no code of the test. The simulator's thread checks
     /// the reason, so that a test on a fiber needs no turn for each check.
     /// </summary>
-    public void SleepWhile(Func<string?> reason)
+    /// <inheritdoc cref="RunWhile" path="/param"/>
+    public void SleepWhile(Func<string?> reason, long extraMs)
     {
         var (isDone, limit) = (false, Instant.Max(World.Now, HealsAt).PlusMs(PatienceMs));
         if (!IsOnTestFiber)
         {
-            RunWhile(reason, SleepCheckMs);
+            RunWhile(reason, SleepCheckMs, extraMs);
             return;
         }
         BeginSteps();
@@ -279,7 +281,7 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
             _testWakesAt = World.Now;
             if (reason() is { } words)
             {
-                FailIfLate(ref limit, words);
+                FailIfLate(ref limit, words, extraMs);
                 World.At(World.Now.PlusMs(SleepCheckMs), Check);
                 return;
             }
@@ -337,12 +339,12 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
         .Select(node => node.View?.Find(partition))
         .FirstOrDefault(static view => view is { Role: "leader" });
 
-    private void FailIfLate(ref Instant limit, string reason)
+    private void FailIfLate(ref Instant limit, string reason, long extraMs)
     {
         limit = Instant.Max(limit, Instant.Max(FaultsEndAt, Journal.ProgressedAt).PlusMs(PatienceMs));
-        if (World.Now >= limit)
+        if (World.Now >= limit.PlusMs(extraMs))
         {
-            var late = $"{PatienceMs / 60_000} minutes after the last fault, {reason}";
+            var late = $"{(PatienceMs + extraMs) / 60_000} minutes after the last fault, {reason}";
             World.Fail(new BrokenPromise(ScenarioPromises.Finishes, late), NodeId.None);
         }
     }
