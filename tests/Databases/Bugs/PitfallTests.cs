@@ -8,6 +8,7 @@ namespace Testbed.Tests.Databases;
 /// <summary>The search finds classic bugs between Kafka and PostgreSQL.</summary>
 public sealed class PitfallTests(ITestOutputHelper output)
 {
+    private const ulong CheapSeed = 1_000;    // its searches end early; the long tests try further seeds
     private const string Lost = "The input .* was lost";
     private const string Repeated = "The input .* was repeated";
 
@@ -27,7 +28,7 @@ public sealed class PitfallTests(ITestOutputHelper output)
     [MemberData(nameof(Bugs))]
     public void The_bug_is_found_and_its_replay_passes_after_the_fix(string way, string verdict)
     {
-        var found = Failure(way, new() { ShrinkRunsMax = 0 });
+        var found = Failure(way, new() { FirstSeed = CheapSeed, ShrinkRunsMax = 0 });
         var replay = new ScenarioSettings { Replay = found.Split("Replay = \"")[1].Split('"')[0] };
 
         output.WriteLine(found);

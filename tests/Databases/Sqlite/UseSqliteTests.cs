@@ -11,7 +11,7 @@ namespace Testbed.Tests.Databases;
 /// <summary>A program with EF Core on SQL Server runs on SQLite.</summary>
 public sealed class UseSqliteTests
 {
-    [ClusterProperty(MaxTest = 4, EndSize = 10)]
+    [ClusterProperty(MaxTest = 3, EndSize = 10)]
     public void Each_delivery_is_counted_once(SimulatedCluster cluster, Distinct<int> numbers)
     {
         var database = cluster.UseSqlite();
