@@ -15,6 +15,8 @@ public sealed class UsePostgresTests
     [InlineData(nameof(QueriesReturnValues))]
     [InlineData(nameof(ServersAndDatabasesAreApart))]
     [InlineData(nameof(RowsComeBeforeTheFirstConnection))]
+    [InlineData(nameof(ADumpLoads))]
+    [InlineData(nameof(AnInitScriptLoads))]
     [InlineData(nameof(ARoleOfTheSchemaKeepsItsRights))]
     public void The_test_passes_twice(string test)
     {
@@ -24,6 +26,9 @@ public sealed class UsePostgresTests
 
     [ServerTheory(Needs.Postgres)]
     [InlineData(nameof(WithoutTheLine), "cluster.UsePostgres(\"orders-db:6543\");")]
+    [InlineData(nameof(WithAnotherAddress), "at db:5432, but the test has it only at postgres:5432.")]
+    [InlineData(nameof(WithAnotherName), "connected to the database shop, but the test has only shopp there")]
+    [InlineData(nameof(WithAnInclude), "Only psql knows the command \"\\i more.sql\" in line 2")]
     [InlineData(nameof(WithABadSchema), "line 2 of the schema. 42601: syntax error at or near \"tabel\"")]
     [InlineData(nameof(WithAUrl), "The URL of a real server goes into TESTBED_POSTGRES")]
     [InlineData(nameof(WithTwoUnnamedDatabases), "The programs use the databases a, b. Say which")]
@@ -52,6 +57,11 @@ public sealed class UsePostgresTests
         Assert.Equal(cluster.UtcNow, stamp, TimeSpan.FromMicroseconds(1));
         Assert.Throws<InvalidCastException>(() => database.Query<int>("select 1, 2"));
         Assert.Throws<InvalidCastException>(() => database.Query<int>("select null"));
+        Assert.Throws<InvalidCastException>(() => database.Query<int>("select 1.5"));
+        Assert.Throws<InvalidCastException>(() => database.Query<string[]>("select array['a']"));
+        Assert.Equal(
+            (TimeSpan.FromHours(25), new TimeOnly(10, 0)),
+            database.Query<(TimeSpan, TimeOnly)>("select interval '1 day 1 hour', time '10:00'")[0]);
         var error = Assert.Throws<InvalidOperationException>(() => database.Query("table u"));
         Assert.Contains("42P01", error.Message);
     }
@@ -69,7 +79,7 @@ public sealed class UsePostgresTests
         Assert.Equal([1], shop.Query<int>("select id from t"));
         Assert.Equal([2], stock.Query<int>("select id from t"));
         Assert.Equal([3], other.Query<int>("select id from t"));
-        Assert.Equal("42P01", await Ask("Host=db;Database=third", "table t"));
+        Assert.Equal("42P01", await Ask("Host=db;Database=postgres", "table t"));
     }
 
     private static async Task RowsComeBeforeTheFirstConnection(SimulatedCluster cluster)
@@ -89,6 +99,47 @@ public sealed class UsePostgresTests
         Assert.Equal("#1", await Ask("Host=db;Database=shop", "insert into t values (1)"));
         Assert.Equal("42501", await Ask("Host=db;Database=shop", "table t"));
     }
+
+    private static void ADumpLoads(SimulatedCluster cluster)
+    {
+        string[] lines =
+        [
+            @"\restrict key", "SET lock_timeout = 0;",
+            "SELECT pg_catalog.set_config('search_path', '', false);",
+            "CREATE TABLE public.t (id int, note text);", "ALTER TABLE public.t OWNER TO absent;",
+            "COPY public.t (id, note) FROM stdin;", "1\tit's; current_date", "2\t\\N", @"\.",
+            "GRANT ALL ON TABLE public.t TO absent;", @"\unrestrict key",
+        ];
+
+        var database = cluster.UsePostgres(schemaSql: string.Join("\r\n", lines));
+
+        Assert.Equal([(1, "it's; current_date"), (2, null)], database.Query<(int, string?)>("table t"));
+    }
+
+    private static async Task AnInitScriptLoads(SimulatedCluster cluster)
+    {
+        var script = $"create user app; create database shop owner app;\n\\c shop\n{Schema}";
+
+        var database = cluster.UsePostgres("db", script);
+
+        Assert.Equal("#0", await Ask("Host=db;Database=shop", "create schema mine"));
+        Assert.Empty(database.Query("table t"));
+    }
+
+    private static Task WithAnotherAddress(SimulatedCluster cluster)
+    {
+        cluster.UsePostgres("postgres");
+        return Ask("Host=db", "select 1");
+    }
+
+    private static Task WithAnotherName(SimulatedCluster cluster)
+    {
+        cluster.UsePostgres("db/shopp");
+        return Ask("Host=db;Database=shop", "select 1");
+    }
+
+    private static void WithAnInclude(SimulatedCluster cluster) =>
+        cluster.UsePostgres(schemaSql: $"{Schema}\n\\i more.sql");
 
     private static Task WithoutTheLine(SimulatedCluster cluster)
     {

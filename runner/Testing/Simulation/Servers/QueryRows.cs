@@ -14,7 +14,8 @@ internal static class QueryRows
     {
         var type = Nullable.GetUnderlyingType(typeof(T)) ?? typeof(T);
         var isValue = Type.GetTypeCode(type) != TypeCode.Object || type == typeof(DateTimeOffset)
-            || type == typeof(Guid) || row is [null] || (row is [var only] && type.IsInstanceOfType(only));
+            || type == typeof(Guid) || type == typeof(TimeSpan) || type == typeof(TimeOnly) || type.IsArray
+            || row is [null] || (row is [var only] && type.IsInstanceOfType(only));
         if (isValue && row.Length == 1)
         {
             return (T)To(typeof(T), row[0])!;
@@ -24,8 +25,8 @@ internal static class QueryRows
         if (isValue || constructor is null)
         {
             throw new InvalidCastException(
-                $"The query has {CallWords.Count(row.Length, "column")}, which do not fit {type.Name}. Give "
-                + "it a tuple or a record with as many members.");
+                $"{type.Name} does not fit a row with {CallWords.Count(row.Length, "column")}. Ask for a "
+                + "tuple or a record with as many members.");
         }
         var arguments =
             constructor.GetParameters().Zip(row, static (to, value) => To(to.ParameterType, value));
@@ -47,7 +48,28 @@ internal static class QueryRows
             string text when plain == typeof(DateTimeOffset) =>
                 DateTimeOffset.Parse(text, Plain, DateTimeStyles.AssumeUniversal),
             string text when plain == typeof(Guid) => Guid.Parse(text),
-            _ => Convert.ChangeType(value, plain, Plain),
+            _ => Change(value, plain),
         };
+    }
+
+    /// <summary>Refuses a conversion that would round a number.</summary>
+    private static object Change(object value, Type type)
+    {
+        try
+        {
+            var changed = value is string text && type == typeof(TimeSpan)
+                ? TimeSpan.Parse(text.Replace(" days ", ".").Replace(" day ", "."), Plain)
+                : Convert.ChangeType(value, type, Plain);
+            var isRounded = value is decimal or double or float && changed is not (decimal or double or float)
+                && !value.Equals(Convert.ChangeType(changed, value.GetType(), Plain));
+            return isRounded ? throw new OverflowException() : changed;
+        }
+        catch (Exception error) when (error is FormatException or InvalidCastException or OverflowException)
+        {
+            throw new InvalidCastException(
+                $"The query has returned {CallWords.Short(Convert.ToString(value, Plain)!)}, which is no "
+                    + $"{type.Name}. Convert it in SQL, as with unnest for an array, or ask for a string.",
+                error);
+        }
     }
 }

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading;
@@ -65,8 +66,13 @@ internal sealed class SimulatedSocket(ServiceHost host, ServerProduct product)
         _server = servers.Find(address, product);
         if (_server is null)
         {
-            Refusals.Fail($"connected to {product.Name} at {address}, but the test has no server there. "
-                + $"Add this line to the test:\n\n    cluster.{product.Call}(\"{address}\");\n");
+            var others = CallWords.List(servers.All.Where(one => one.Product == product)
+                .Select(static one => one.Address));
+            var advice = others is ""
+                ? "no server there. Add this line"
+                : $"it only at {others}. Correct that address, or for a further server add this line";
+            Refusals.Fail($"connected to {product.Name} at {address}, but the test has {advice}:\n\n"
+                + $"    cluster.{product.Call}(\"{address}\");\n");
         }
         (Properties[nameof(Socket.RemoteEndPoint)], _framer) = (to, _server.NewFramer());
         _wire = new TicketWire(host) { First = _hello, Handler = Queue };

@@ -46,6 +46,11 @@ internal static class SocketShims
         }
     }
 
+    /// <summary>Libraries that are built for .NET Standard call these instead of the socket's own.</summary>
+    [Intercepts("System.Net.Sockets.SocketTaskExtensions::*")]
+    public static object? OnExtension(MethodBase method, object? self, object?[] arguments, string site) =>
+        OnInstance(((SocketShell)arguments[0]!).Inner, method.Name, arguments[1..], site);
+
     /// <summary>The constructor of a derived class has made a real socket.</summary>
     [FiltersResult($"{SocketName}::.ctor")]
     public static object RefuseDerived(object socket, string site)

@@ -15,7 +15,7 @@ public static class ClusterPostgres
     /// The host and the port in the programs' connection strings, as "db:5432"; null for any. If they use
     /// several databases there, add the name of one, as in "db:5432/shop", and call this method for each.
     /// </param>
-    /// <param name="schemaSql">The statements that create the tables, unless the programs do that.</param>
+    /// <param name="schemaSql">SQL or a dump that creates the tables, unless the programs do that.</param>
     /// <exception cref="InvalidOperationException">There is no server, or it refuses the schema.</exception>
     public static SimulatedPostgres UsePostgres(
         this SimulatedCluster cluster, string? address = null, string? schemaSql = null)
@@ -30,17 +30,23 @@ public static class ClusterPostgres
                     + $"server goes into {PostgresLauncher.Variable}.",
                 nameof(address));
         }
+        var schema = new SchemaScript(schemaSql ?? "");
+        name = name == PostgresDatabases.Any ? schema.Database ?? name : name;
+        if (schema.Database is { } other && other != name)
+        {
+            throw new ArgumentException(
+                $"The address has the database {name}, but the schema is for {other}.", nameof(address));
+        }
         var known = BridgedServers.Of(cluster.Scenario).All.OfType<PostgresServer>()
             .FirstOrDefault(one => one.Address == listen);
         var server = known ?? new PostgresServer(cluster.Machine.Host, listen);
-        var schema = (schemaSql ?? "").TrimStart('\uFEFF');
         return Fiber.AwaitServer(() =>
         {
             if (known is null)
             {
                 server.Open();
             }
-            SimulatedPostgres.Check(server, schema);
+            SimulatedPostgres.Check(server, [.. schema.Statements]);
             server.Databases.Declare(name, schema);
             return new SimulatedPostgres(server, name);
         });

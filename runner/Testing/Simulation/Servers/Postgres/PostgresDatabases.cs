@@ -22,7 +22,7 @@ internal sealed class PostgresDatabases(RealPostgres real, long startMicrosecond
     public bool MayHaveChanged { get; set; }
 
     /// <summary>Gives a database its first content. Throws now if the server refuses the schema.</summary>
-    public void Declare(string name, string sql)
+    public void Declare(string name, SchemaScript script)
     {
         if (_schemas.ContainsKey(name) || _open.ContainsKey(name))
         {
@@ -32,13 +32,22 @@ internal sealed class PostgresDatabases(RealPostgres real, long startMicrosecond
         }
 
         // A template keeps neither roles nor the settings of a database.
-        var isCopied = SqlText.Of(sql).Statements.All(static one => one.ServerWidePart is null);
-        _schemas[name] = new Schema(real.TemplateOf(isCopied ? sql : "", startMicroseconds), sql, isCopied);
+        var isCopied = script.Statements.All(static one => one.ServerWidePart is null);
+        var template = real.TemplateOf(isCopied ? script : SchemaScript.Empty, startMicroseconds);
+        _schemas[name] = new Schema(template, script, isCopied);
         if (name != Any)
         {
             Open(name);
         }
     }
+
+    /// <summary>The names that the test has given.</summary>
+    public IEnumerable<string> Declared => _schemas.Keys;
+
+    /// <summary>False if the test has named its databases, and this is none that they can lead to.</summary>
+    public bool Has(string name) =>
+        _schemas.ContainsKey(Any) || _open.ContainsKey(name) || name == Maintenance
+        || (MayHaveChanged && real.IdOf(real.RealName(name)) is not null);
 
     /// <summary>Returns the database, also if a program has dropped it since.</summary>
     public PostgresDatabase Open(string name)
@@ -50,7 +59,7 @@ internal sealed class PostgresDatabases(RealPostgres real, long startMicrosecond
             return known;
         }
         var schema = _schemas.GetValueOrDefault(name) ?? _schemas.GetValueOrDefault(Any)
-            ?? new Schema(real.TemplateOf("", startMicroseconds), "", IsCopied: true);
+            ?? new Schema(real.TemplateOf(SchemaScript.Empty, startMicroseconds), SchemaScript.Empty, true);
         if (id is null)
         {
             real.Create(realName, schema.Template);
@@ -60,7 +69,7 @@ internal sealed class PostgresDatabases(RealPostgres real, long startMicrosecond
         {
             using var author = real.Connect(realName, null, "testbed.now", $"{startMicroseconds}");
             var needsSchema = id is null ? !schema.IsCopied : RealPostgres.TryAdapt(author) && known is null;
-            RealPostgres.RunScript(author, needsSchema ? schema.Sql : "");
+            (needsSchema ? schema.Script : SchemaScript.Empty).Run(author);
             schema.Additions.Where(_ => known is null).ToList().ForEach(addition => addition(author));
         }
         return _open[name];
@@ -97,7 +106,7 @@ internal sealed class PostgresDatabases(RealPostgres real, long startMicrosecond
         }
     }
 
-    private sealed record Schema(string Template, string Sql, bool IsCopied)
+    private sealed record Schema(string Template, SchemaScript Script, bool IsCopied)
     {
         public List<Action<PostgresLink>> Additions { get; } = [];
     }

@@ -89,7 +89,10 @@ internal sealed class PostgresLink : IDisposable
         return error is null ? rows : throw new PostgresRefusalException(error);
     }
 
-    public List<string?[]> TryQuery(string sql, out PostgresMessage? error)
+    /// <param name="sql">The statements.</param>
+    /// <param name="error">The error that has ended them, if any.</param>
+    /// <param name="input">The rows for a COPY FROM STDIN.</param>
+    public List<string?[]> TryQuery(string sql, out PostgresMessage? error, string? input = null)
     {
         Send(PostgresMessage.Query(sql));
         List<string?[]> rows = [];
@@ -107,6 +110,10 @@ internal sealed class PostgresLink : IDisposable
                     break;
                 case 'E':
                     error = message;
+                    break;
+                case 'G' when input is not null:
+                    Send(PostgresMessage.Of('d', Encoding.UTF8.GetBytes(input)));
+                    Send(PostgresMessage.Of('c', []));
                     break;
                 case 'G':
                     Send(PostgresMessage.Of('f', PostgresMessage.Text("give the rows with INSERT")));

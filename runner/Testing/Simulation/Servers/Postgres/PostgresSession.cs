@@ -133,6 +133,13 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
     {
         var user = login.Settings.GetValueOrDefault("user", "postgres");
         var name = login.Settings.GetValueOrDefault("database") is [_, ..] given ? given : user;
+        if (!_server.Databases.Has(name))
+        {
+            _server.FailRun($"{Client.Name} connected to the database {name}, but the test has only "
+                + $"{CallWords.List(_server.Databases.Declared)} there. Correct the name, or add this "
+                + $"line:\n\n    cluster.UsePostgres(\"{_server.Address}/{name}\");\n");
+            return;
+        }
         try
         {
             Backend = new PostgresBackend(_server, this, _server.Databases.Open(name), login.Settings);

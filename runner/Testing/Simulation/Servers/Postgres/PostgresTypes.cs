@@ -18,6 +18,7 @@ internal static class PostgresTypes
     private const int Float = 700;
     private const int Double = 701;
     private const int Date = 1_082;
+    private const int Time = 1_083;
     private const int Timestamp = 1_114;
     private const int TimestampWithZone = 1_184;
     private const int Numeric = 1_700;
@@ -39,6 +40,7 @@ internal static class PostgresTypes
         Date when DateOnly.TryParse(text, Plain, out var date) => date,
         Timestamp or TimestampWithZone
             when DateTime.TryParse(text, Plain, DateTimeStyles.AdjustToUniversal, out var time) => time,
+        Time when TimeOnly.TryParse(text, Plain, out var time) => time,
         _ => text,
     };
 }

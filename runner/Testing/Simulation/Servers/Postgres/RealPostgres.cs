@@ -94,9 +94,9 @@ internal sealed class RealPostgres(ServerLease lease, int index) : IDisposable
     /// <summary>
     /// Returns the name of a template with the catalog and this schema. Later runs reuse it.
     /// </summary>
-    public string TemplateOf(string schema, long nowMicroseconds)
+    public string TemplateOf(SchemaScript schema, long nowMicroseconds)
     {
-        var template = $"testbed_template_{StableHash.Of($"{Catalog}{nowMicroseconds} {schema}"):x16}";
+        var template = $"testbed_template_{StableHash.Of($"{Catalog}{nowMicroseconds} {schema.Text}"):x16}";
         if (IdOf(template) is not null)
         {
             return template;
@@ -112,7 +112,7 @@ internal sealed class RealPostgres(ServerLease lease, int index) : IDisposable
         using (var author = Connect(draft, null, "testbed.now", $"{nowMicroseconds}"))
         {
             author.Query(Catalog);
-            RunScript(author, schema);
+            schema.Run(author);
             author.Query("vacuum freeze");
         }
         Control.Query($"alter database {draft} rename to {template}");
@@ -132,27 +132,6 @@ internal sealed class RealPostgres(ServerLease lease, int index) : IDisposable
         }
         database.Query(Catalog);
         return true;
-    }
-
-    /// <summary>Runs each statement by itself, as psql does.</summary>
-    public static void RunScript(PostgresLink link, string script)
-    {
-        link.Query("set seed = 0");
-        foreach (var statement in SqlText.Of(script).Statements)
-        {
-            var sql = script[statement[0].Start..statement[statement.Count - 1].End];
-            link.TryQuery(SqlText.Of(sql).Rewritten, out var error);
-            if (error is not null)
-            {
-                var line = script.AsSpan(0, statement[0].Start).Count('\n') + 1;
-                throw new InvalidOperationException($"PostgreSQL has refused the statement in line {line} of "
-                    + $"the schema. {new PostgresRefusalException(error).Message}");
-            }
-        }
-        if (link.Status != 'I')
-        {
-            throw new InvalidOperationException("The schema begins a transaction that it does not commit.");
-        }
     }
 
     public void Dispose()

@@ -33,9 +33,8 @@ public sealed class SimulatedPostgres
     /// <exception cref="InvalidOperationException">PostgreSQL has refused a statement.</exception>
     public void Execute(string sql) => Run(sql, isWrite: true);
 
-    internal static void Check(PostgresServer server, string sql)
+    internal static void Check(PostgresServer server, IReadOnlyList<SqlStatement> statements)
     {
-        var statements = SqlText.Of(sql).Statements;
         if (PostgresFramer.RefusalOf(statements, server.Real.IsShared) is { } words)
         {
             throw new InvalidOperationException($"The test {words}");
@@ -68,7 +67,7 @@ public sealed class SimulatedPostgres
     private List<object?[]> Run(string sql, bool isWrite)
     {
         ArgumentNullException.ThrowIfNull(sql);
-        Check(_server, sql);
+        Check(_server, SqlText.Of(sql).Statements);
         var seed = _server.Random("postgres test").Below(int.MaxValue).ToString(CultureInfo.InvariantCulture);
         var prelude = $"set testbed.now = '{_server.NowMicroseconds}'; set seed = 0.{seed};"
             + "set datestyle = iso; set bytea_output = hex;" + _server.SessionsSql();

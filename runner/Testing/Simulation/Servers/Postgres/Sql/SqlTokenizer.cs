@@ -15,21 +15,22 @@ internal sealed class SqlTokenizer
 
     private SqlTokenizer(string sql) => _sql = sql;
 
-    public static List<SqlToken> Split(string sql)
+    public static List<SqlToken> Split(string sql) => [.. From(sql, 0)];
+
+    /// <summary>Reads the tokens from this index on, only as far as the caller asks for them.</summary>
+    public static IEnumerable<SqlToken> From(string sql, int index)
     {
-        var tokenizer = new SqlTokenizer(sql);
-        List<SqlToken> tokens = [];
+        var tokenizer = new SqlTokenizer(sql) { _at = index };
         while (tokenizer.SkipBlanks())
         {
             var start = tokenizer._at;
             var (kind, value) = tokenizer.Read();
-            tokens.Add(new SqlToken(kind, start, tokenizer._at, value));
+            yield return new SqlToken(kind, start, tokenizer._at, value);
         }
-        return tokens;
     }
 
     /// <summary>Cuts the tokens at each semicolon that ends a statement. Leaves out empty ones.</summary>
-    public static IEnumerable<List<SqlToken>> Statements(List<SqlToken> tokens)
+    public static IEnumerable<List<SqlToken>> Statements(IEnumerable<SqlToken> tokens)
     {
         List<SqlToken> statement = [];
         var (parentheses, blocks) = (0, 0);    // a function's BEGIN ATOMIC has semicolons too

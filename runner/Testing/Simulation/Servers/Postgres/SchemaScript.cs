@@ -1,0 +1,137 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// The schema that a test gives: plain SQL, the output of pg_dump, or the init script of a container. Runs
+/// each statement by itself, as psql does.
+/// </summary>
+internal sealed class SchemaScript
+{
+    private const string UndefinedObject = "42704";
+    private const string EndOfRows = "\n\\.";
+
+    private readonly List<Step> _steps = [];
+    private int _at;
+
+    /// <exception cref="InvalidOperationException">The script has a command that only psql knows.</exception>
+    public SchemaScript(string text)
+    {
+        Text = text.TrimStart('\uFEFF');
+        while (SqlTokenizer.Statements(SqlTokenizer.From(Text, _at)).FirstOrDefault() is { } tokens)
+        {
+            _at = tokens[0].Start;
+            if (tokens[0].Word == "\\")
+            {
+                ReadCommand();
+            }
+            else
+            {
+                ReadStatement(new SqlStatement(tokens));
+            }
+        }
+    }
+
+    public static SchemaScript Empty { get; } = new("");
+
+    public string Text { get; }
+
+    /// <summary>The database that the script creates or connects to; null if it names none.</summary>
+    public string? Database { get; private set; }
+
+    public IEnumerable<SqlStatement> Statements => _steps.SelectMany(static step => step.Sql.Statements);
+
+    public void Run(PostgresLink link)
+    {
+        link.Query("set seed = 0");
+        foreach (var (start, sql, rows) in _steps)
+        {
+            link.TryQuery(sql.Rewritten, out var error, rows);
+
+            // A dump names owners and grantees that it does not create. The programs need no grants.
+            var lacksRole = error?.Field('C') == UndefinedObject
+                && error.Field('M')!.Split(' ')[0] == "role"
+                && sql.Statements[0].Verb is "alter" or "grant" or "revoke" && link.Status == 'I';
+            if (error is not null && !lacksRole)
+            {
+                throw new InvalidOperationException(
+                    $"PostgreSQL has refused the statement in {LineOf(start)}. "
+                        + new PostgresRefusalException(error).Message);
+            }
+        }
+        if (link.Status != 'I')
+        {
+            throw new InvalidOperationException("The schema begins a transaction that it does not commit.");
+        }
+    }
+
+    private string LineOf(int index) => $"line {Text.AsSpan(0, index).Count('\n') + 1} of the schema";
+
+    private int EndOfLine(int index) => Text.IndexOf('\n', index) is >= 0 and var end ? end : Text.Length;
+
+    private void ReadCommand()
+    {
+        var line = Text[_at..EndOfLine(_at)].Trim();
+        switch (line.TrimEnd(';').Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            case [@"\restrict" or @"\unrestrict" or @"\echo", ..] or [@"\set", "ON_ERROR_STOP", ..]:
+                break;
+            case [@"\c" or @"\connect", var name]:
+                UseDatabase(name.Trim('"'));
+                break;
+            default:
+                throw new InvalidOperationException(
+                    $"Only psql knows the command \"{CallWords.Short(line)}\" in {LineOf(_at)}. Replace "
+                        + "it by SQL.");
+        }
+        _at = EndOfLine(_at);
+    }
+
+    private void ReadStatement(SqlStatement statement)
+    {
+        var (start, end) = (_at, statement[statement.Count - 1].End);
+        _at = end;
+        if (statement.Verb == "create" && statement[1].Word == "database")
+        {
+            UseDatabase(statement[2].Value);
+            var options = Enumerable.Range(0, statement.Count).Skip(3).Select(at => statement[at])
+                .Where(static one => one.IsName);
+            if (options.SkipWhile(static one => one.Word != "owner").ElementAtOrDefault(1).Value is { } owner)
+            {
+                var sql = $"alter database {SqlRewriter.Name(Database!)} owner to {SqlRewriter.Name(owner)}";
+                _steps.Add(new Step(start, SqlText.Of(sql), null));
+            }
+            return;
+        }
+        var hasRows = statement.Verb == "copy" && statement.Mentions("stdin");
+        _steps.Add(new Step(start, SqlText.Of(Text[start..end]), hasRows ? ReadRows() : null));
+    }
+
+    /// <summary>The rows of a COPY begin in the next line, and end before a line with "\.".</summary>
+    private string ReadRows()
+    {
+        var start = EndOfLine(_at);
+        var end = Text.IndexOf(EndOfRows, start, StringComparison.Ordinal);
+        if (end < 0)
+        {
+            throw new InvalidOperationException($"The rows of the COPY in {LineOf(_at)} do not end with \\.");
+        }
+        _at = end + EndOfRows.Length;
+        return Text[(start + 1)..(end + 1)];
+    }
+
+    private void UseDatabase(string name)
+    {
+        if (Database is not null && Database != name)
+        {
+            throw new InvalidOperationException(
+                $"The schema is for the databases {Database} and {name}. Give each its own call of "
+                    + "UsePostgres.");
+        }
+        Database = name;
+    }
+
+    private sealed record Step(int Start, SqlText Sql, string? Rows);
+}
