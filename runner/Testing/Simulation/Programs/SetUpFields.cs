@@ -27,6 +27,12 @@ internal sealed class SetUpFields
     private static readonly ConcurrentDictionary<FieldInfo, bool> Written = new();
 
     private readonly HashSet<FieldInfo> _missed = [];    // the run has read these without getting their value
+    private readonly HashSet<FieldInfo> _collections = [];    // the run has used the copy's own
+
+    /// <summary>The copy has its own collection, so it misses what the set-up adds to the original.</summary>
+    public static void BeforeOwnCollection(RuntimeFieldHandle handle) =>
+        ServiceProcess.Current?.Program?.Host.Run.Part(static () => new SetUpFields())._collections
+            .Add(FieldInfo.GetFieldFromHandle(handle));
 
     public static void BeforeWrite(RuntimeFieldHandle handle) =>
         Written[FieldInfo.GetFieldFromHandle(handle)] = true;
@@ -67,14 +73,28 @@ internal sealed class SetUpFields
     /// <summary>Names the fields whose missing values may have made a run fail.</summary>
     public static IEnumerable<string> Warnings(ScenarioRun run)
     {
-        var names = run.Part(static () => new SetUpFields())._missed
-            .Where(static field => field.GetValue(null) is null).Concat(FilledInPrograms(run))
-            .Select(static field => $"{field.DeclaringType!.Name}.{field.Name.TrimStart('<').Split('>')[0]}")
-            .Order(StringComparer.Ordinal).ToList();
-        return names is []
-            ? []
-            : [$"Filled outside the simulation, but null inside it: {string.Join(", ", names)}. {Advice}"];
+        var used = run.Part(static () => new SetUpFields());
+        var missed = used._missed.Where(static field => field.GetValue(null) is null);
+        if (NamesOf(missed.Concat(FilledInPrograms(run))) is [_, ..] names)
+        {
+            yield return $"Filled outside the simulation, but null inside it: {names}. {Advice}";
+        }
+        var smaller = used._collections
+            .Where(static one => CountOf(OriginalValue(one)) > CountOf(one.GetValue(null)));
+        if (NamesOf(smaller) is [_, ..] collections)
+        {
+            yield return $"Filled outside the simulation, but not inside it: {collections}. The test runs as "
+                + "a rewritten copy, which runs its own initializers. Declare the field without a value and "
+                + "without readonly, and let the set-up assign it.";
+        }
     }
+
+    private static string NamesOf(IEnumerable<FieldInfo> fields) => CallWords.List(fields
+        .Select(static field => $"{field.DeclaringType!.Name}.{field.Name.TrimStart('<').Split('>')[0]}")
+        .Order(StringComparer.Ordinal));
+
+    private static int? CountOf(object? collection) =>
+        collection?.GetType().GetProperty(nameof(List<>.Count))?.GetValue(collection) as int?;
 
     /// <summary>Skips types with a static constructor, because reading a field would run it.</summary>
     private static IEnumerable<FieldInfo> FilledInPrograms(ScenarioRun run) =>

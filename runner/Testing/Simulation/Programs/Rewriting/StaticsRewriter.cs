@@ -27,11 +27,8 @@ internal sealed class StaticsRewriter
             {
                 Move(editor, use, field);
             }
-            else if (method != field.DeclaringType.GetStaticConstructor() && MayBeSetUp(field))
+            else if (method != field.DeclaringType.GetStaticConstructor() && HookOf(use, field) is { } hook)
             {
-                var hook = use.OpCode == OpCodes.Stsfld
-                    ? nameof(SetUpFields.BeforeWrite)
-                    : nameof(SetUpFields.BeforeRead);
                 editor.InsertBefore(
                     use,
                     Create(OpCodes.Ldtoken, (FieldReference)use.Operand),
@@ -77,14 +74,24 @@ internal sealed class StaticsRewriter
         return true;
     }
 
-    /// <summary>The copy keeps what its own initializer computes, such as a simulated time or id.</summary>
-    private static bool MayBeSetUp(FieldDefinition field) =>
-        field is { IsInitOnly: false, DeclaringType: { HasGenericParameters: false } type }
+    /// <summary>Returns the method of <see cref="SetUpFields"/> that precedes this use, or null.</summary>
+    private static string? HookOf(Instruction use, FieldDefinition field) =>
+        !IsOfTest(field) ? null
+        : !HasOwnValue(field) && use.OpCode == OpCodes.Stsfld ? nameof(SetUpFields.BeforeWrite)
+        : !HasOwnValue(field) ? nameof(SetUpFields.BeforeRead)
+        : field.FieldType.Namespace == "System.Collections.Generic" ? nameof(SetUpFields.BeforeOwnCollection)
+        : null;
+
+    private static bool IsOfTest(FieldDefinition field) =>
+        field.DeclaringType is { HasGenericParameters: false } type
         && RewriteScope.IsTestCode(field.Module)
         && !RewriteScope.SharesStatics(field.Module.Assembly.Name.Name)
         && !RewriteScope.IsGenerated(type) && !RewriteScope.IsLeftAlone(type)
-        && !Signatures.Has(field, nameof(ThreadStaticAttribute))
-        && (type.GetStaticConstructor()?.Body.Instructions ?? [])
+        && !Signatures.Has(field, nameof(ThreadStaticAttribute));
+
+    /// <summary>The copy keeps what its own initializer computes, such as a simulated time or id.</summary>
+    private static bool HasOwnValue(FieldDefinition field) => field.IsInitOnly
+        || !(field.DeclaringType.GetStaticConstructor()?.Body.Instructions ?? [])
             .Where(one => one.OpCode == OpCodes.Stsfld && one.Operand == field)
             .All(static store => ShimTable.Matches("ldc.*|ldstr|ldnull", store.Previous.OpCode.Name));
 
