@@ -181,6 +181,31 @@ public sealed class EverydayFaultTests
             Assert.Equal(1, requests);
         });
 
+    [Fact]
+    public void A_service_may_end_after_a_delayed_request() =>
+        LambdaSearch.Passes(LambdaSearch.With("delay,101,before,http,GET%20api%2F,1,120000"), cluster =>
+        {
+            cluster.Serve("http://api", static _ => new HttpResponseMessage(HttpStatusCode.OK));
+            var caller = cluster.Run("caller", async _ =>
+            {
+                using var http = cluster.CreateClient();
+                await http.GetStringAsync("http://api/");
+            });
+            cluster.RunUntilQuiet();
+
+            Assert.Equal(2, caller.StartCount);
+        });
+
+    [Fact]
+    public void An_exception_after_another_fault_comes_with_advice() => Assert.Contains(
+        "add .RestartsAfter<HttpRequestException>() to it",
+        LambdaSearch.Fails(LambdaSearch.With("lose-response,101,before,http,GET%20api%2F,1,0"), cluster =>
+        {
+            cluster.Serve("http://api", static _ => new HttpResponseMessage(HttpStatusCode.OK));
+            cluster.Run("caller", _ => cluster.CreateClient().GetStringAsync("http://api/"));
+            cluster.RunUntilQuiet();
+        }));
+
     private static SimulatedService Save(SimulatedCluster cluster, Action<int> save)
     {
         var saver = cluster.Run("saver", host =>

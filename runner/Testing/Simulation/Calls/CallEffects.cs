@@ -97,6 +97,10 @@ internal sealed class CallEffects : IMessageWatcher
                 break;
             case CallEffect.Delay:
                 call.DelayMs = fault.ForMs;
+                if (!call.Host.Calls.IsOfTest)
+                {
+                    _run.Aimed.Failing.OnTrouble(fault.Node, fault.ForMs);
+                }
                 break;
             case CallEffect.LoseResponse when RequestOf(call.Kind) is { } api:
                 _losses.Add(new Loss(fault, call, api, World.Now.PlusMs(RequestWaitMs)));

@@ -22,6 +22,7 @@ internal sealed class CallWork(ScenarioRun run)
     private readonly HashSet<string> _inputTopics = [];
     private readonly HashSet<string> _readTopics = [];
     private readonly HashSet<(int Node, string Words)> _failed = [];    // until a retry
+    private readonly HashSet<int> _hasRead = [];    // the nodes whose next empty result may be for a record
     private int _inputCount;    // the records and HTTP requests that the test has sent
 
     /// <summary>When the last call ended that was not polling.</summary>
@@ -51,6 +52,7 @@ internal sealed class CallWork(ScenarioRun run)
         if (call.Kind == ServiceCallKind.Consume)
         {
             _readTopics.Add(call.Target);
+            _hasRead.Add(call.Node);
         }
         else if (call.Kind is ServiceCallKind.Http or ServiceCallKind.HttpServe
             or ServiceCallKind.DatabaseCommit or ServiceCallKind.Fake || call.Server is not null)
@@ -82,6 +84,8 @@ internal sealed class CallWork(ScenarioRun run)
             var count = _repeats[key] = _repeats.GetValueOrDefault(key) + 1;
             var isRead = call.Target.Split(' ')[0] is "GET" or "HEAD"
                 || call.Access is { Writes.Count: 0 } || result == ServiceCall.NothingFound;
+            call.Entry?.IsIdlePoll = count > RepeatsMax && result == ServiceCall.NothingFound
+                && !_hasRead.Remove(call.Node);
             ActiveAt = count <= RepeatsMax + (isRead ? 0 : _inputCount) ? run.World.Now : ActiveAt;
         }
     }

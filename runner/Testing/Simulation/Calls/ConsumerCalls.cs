@@ -79,12 +79,8 @@ internal sealed class ConsumerCalls(ClientLink link, GroupOptions group, Func<IR
         HasJoined = true;
     }
 
-    public void OnRevoked(IReadOnlyList<EnginePartition> partitions, bool isLost) => Host.Run.Journal.Add(
-        Host,
-        EntryKind.Group,
-        isLost
-            ? $"noticed that its group had dropped it, and lost {CallWords.List(partitions)}"
-            : $"gave up {CallWords.List(partitions)}");
+    public void OnRevoked(IReadOnlyList<EnginePartition> partitions, bool isLost) =>
+        Host.Run.Journal.OnRevoked(Host, partitions, isLost);
 
     /// <summary>
     /// Adds a member to the group for a while. It takes its share of the partitions and commits nothing. The

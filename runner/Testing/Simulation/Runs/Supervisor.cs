@@ -36,7 +36,8 @@ internal sealed class Supervisor(ScenarioRun run, int node)
         return _pauseMs;
     }
 
-    private static bool IsOfCall(Exception error) =>
+    /// <summary>Whether a failed call may be the cause of the exception.</summary>
+    public static bool IsOfCall(Exception error) =>
         error is HttpRequestException or IOException or TimeoutException or KafkaException
             or OperationCanceledException
         || IsOfDatabase(error.GetType())

@@ -38,7 +38,12 @@ internal sealed class CoverageGaps
     public IEnumerable<string> Lines()
     {
         var calls = _called.Except(_hit)
-            .Select(static one => $"{CallWords.Name(one.Kind)} {one.Target}".TrimEnd())
+            .Select(static one => one.Kind switch
+            {
+                ServiceCallKind.ServerCommand => $"\"{one.Target}\"",
+                ServiceCallKind.ServerCommit => $"the commit of \"{one.Target}\"",
+                _ => $"{CallWords.Name(one.Kind)} {one.Target}".TrimEnd(),
+            })
             .Order(StringComparer.Ordinal)
             .ToList();
         if (calls.Count > 0)

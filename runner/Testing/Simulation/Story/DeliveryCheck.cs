@@ -30,7 +30,7 @@ internal sealed class DeliveryCheck<TInput, TResult>(
             {
                 var fate = count < expected ? "lost" : "repeated";
                 var words = $"The input {Follow(same.Last())} was {fate}: "
-                    + $"the results have {Show(same.Key)} {CallWords.Count(count, "time")}, not {expected}.";
+                    + $"the result {Show(same.Key)} occurs {CallWords.Count(count, "time")}, not {expected}.";
                 throw new DeliveryException($"{words} {stranger}".TrimEnd());
             }
         }

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
+using Confluent.Kafka;
 using Testbed.Sim.Plans;
 
 namespace Testbed.Testing.Simulation;
@@ -28,6 +29,13 @@ internal sealed class FailureReport(ClusterScenario scenario, Trial failed)
         var promise = run.World.Violation!.Promise;
         var text = new StringBuilder($"{promise.Words}\n\n{headline} "
             + $"Seed {plan.Seed}, {CallWords.List(facts)}. Verdict: {promise.Id}.\n");
+        if (promise.Id == ScenarioPromises.ServiceRuns && run.Journal.Tally.Faults > 0
+            && run.Error is { } error && Supervisor.IsOfCall(error))
+        {
+            text.Append("If a supervisor starts the service again after this, add .RestartsAfter<")
+                .Append(error is KafkaException ? nameof(KafkaException) : error.GetType().Name)
+                .Append(">() to it.\n");
+        }
         Section(text, "What happened", new RunStory(run).Lines.Select(static line => $"{line}"));
         Section(text, "Inputs", scenario.Inputs.Describe(one.Seed, one.Inputs));
         Section(text, "Last log lines", run.Lines);

@@ -29,6 +29,11 @@ internal sealed class JournalEntry(Instant time, int node, EntryKind kind, strin
     /// <summary>True for a call that stores or commits offsets.</summary>
     public bool MarksOffsets { get; set; }
 
+    /// <summary>
+    /// True for a call to a database server that has found nothing, like several before it.
+    /// </summary>
+    public bool IsIdlePoll { get; set; }
+
     /// <summary>When an HTTP request ended for its sender; null for other entries.</summary>
     public Instant? AnsweredAt { get; set; }
 

@@ -96,6 +96,15 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
         return isAgain;
     }
 
+    public void OnRevoked(ServiceHost host, IReadOnlyList<TopicPartition> partitions, bool isLost)
+    {
+        if (partitions.Count > 0)
+        {
+            var verb = isLost ? "noticed that its group had dropped it, and lost" : "gave up";
+            Add(host, EntryKind.Group, $"{verb} {CallWords.List(partitions)}");
+        }
+    }
+
     public void OnAssigned(
         ServiceHost host, GroupOptions group, IReadOnlyList<TopicPartition> partitions, bool isFirst)
     {

@@ -11,7 +11,7 @@ namespace Testbed.Testing.Simulation;
 /// </summary>
 internal sealed class RunStory
 {
-    private const int LinesMax = 12;    // only faults may exceed this
+    private const int LinesMax = 12;    // only faults and the way of a named record may exceed this
     private const int EndsMax = 2;
     private const int CallsMax = 4;     // in a row
 
@@ -21,7 +21,7 @@ internal sealed class RunStory
 
     public RunStory(ScenarioRun run)
     {
-        _all = [.. run.Journal.Entries];
+        _all = [.. run.Journal.Entries.Where(static one => !one.IsIdlePoll)];
         var turns = _all.Where(static one => one.Kind == EntryKind.Fault)
             .Concat(_all.Where(static one => one.Kind == EntryKind.End).TakeLast(EndsMax))
             .ToList();
@@ -29,7 +29,7 @@ internal sealed class RunStory
         foreach (var place in run.Journal.Followed.Take(EndsMax))
         {
             var way = _all.FindAll(one => one.Cause?.Place == place);
-            way.Take(CallsMax).Union(way.TakeLast(EndsMax)).ToList().ForEach(one => Rank([one], 1));
+            way.Take(CallsMax).Union(way.TakeLast(EndsMax)).ToList().ForEach(one => Rank([one], 0));
         }
         if (!turns.Exists(static one => one.Kind == EntryKind.Fault))
         {
@@ -45,7 +45,7 @@ internal sealed class RunStory
             .Where(static same => same.Skip(1).Any());
         Rank(reads.SelectMany(static same => same.Take(2)), CallsMax);
         var told = _ranks.OrderBy(static one => one.Value).ThenByDescending(static one => one.Key.Time.Ticks)
-            .Take(Math.Max(LinesMax, turns.Count))
+            .Take(Math.Max(LinesMax, _ranks.Count(static one => one.Value == 0)))
             .Select(static one => one.Key)
             .ToHashSet();
         var ending = run.World.Violation is null ? "the run ended" : "the test failed";

@@ -139,8 +139,9 @@ internal sealed class ConsumerSession : IBusyClient
         }
         var lagging = Assignment.All.Find(
             held => !held.IsPaused && Fetched.NextOffset(held) < run.Leader(held.Id)?.LastStable);
-        return lagging is null
-            ? null
+        return lagging is null ? null
+            : Fetched.NextOffset(lagging).Value < 0
+                ? $"has no valid offset for {lagging.Id}; see auto.offset.reset"
             : $"has not read {lagging.Id} from offset {Fetched.NextOffset(lagging)} on";
     }
 
