@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Confluent.Kafka;
@@ -24,6 +25,28 @@ public sealed class InputTests
             cluster.AssertExactlyOnce([1, 2, 3], results, static one => 10 * one);
             cluster.AssertInOrderPerKey([1, 2, 3], results, static one => 10 * one, static one => one % 2);
         }));
+
+    [Fact]
+    public void Records_without_a_key_reach_all_partitions() => LambdaSearch.Passes(Calm, static cluster =>
+    {
+        cluster.CreateTopic("in", partitions: 2);
+        cluster.CreateTopic("out", partitions: 2);
+        cluster.Produce("in", Enumerable.Range(1, 20));
+        cluster.Run("writer", static host =>
+        {
+            using var producer = host.Producer<Null, int>(new ProducerConfig());
+            for (var value = 0; value < 20; value++)
+            {
+                producer.Produce("out", new() { Value = value });
+                producer.Flush();
+                host.Sleep(TimeSpan.FromMilliseconds(50));
+            }
+        });
+        cluster.RunUntilQuiet();
+
+        Assert.All(["in", "out"], topic => Assert.Equal(
+            2, cluster.ReadRecords<Null, int>(topic).DistinctBy(static one => one.Partition).Count()));
+    });
 
     [Fact]
     public void A_JSON_text_stays_readable_in_a_message() => Assert.Contains(

@@ -73,7 +73,7 @@ internal sealed class InputFeed<TKey, TValue>(
         {
             config.MessageTimeoutMs = 0;
         }
-        if (Scenario.InputPartitions > 1)
+        if (host.Run.PartitionCount(topic) > 1)
         {
             config.StickyPartitioningLingerMs = 0;
         }

@@ -20,6 +20,7 @@ internal sealed class RecordRouter(ProducerSession session, Func<string, Partiti
 
     private readonly SortedDictionary<string, Queue<OutgoingRecord>> _waiting = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ErrorCode> _missing = [];    // the topics that a lookup gave up on
+    private readonly Dictionary<string, (int Partition, Foundation.Instant Until)> _sticky = [];
 
     public bool IsEmpty => _waiting.Values.All(static records => records.Count == 0);
 
@@ -116,7 +117,7 @@ internal sealed class RecordRouter(ProducerSession session, Func<string, Partiti
         var key = record.Key?.ToArray();
         var isSticky = key is null && Settings.IsSticky;
         var partition = record.Partition ?? (isSticky
-            ? null
+            ? StickyPartition(record.Topic, count)
             : partitionerOf(record.Topic)?.Invoke(record.Topic, count, key, key is null).Value
                 ?? Settings.PartitionOf(key, count)
                 ?? Link.Host.Random.Next(count));
@@ -126,6 +127,17 @@ internal sealed class RecordRouter(ProducerSession session, Func<string, Partiti
         }
         session.SendTo(partition, outgoing);
         return null;
+    }
+
+    /// <summary>As in librdkafka, time ends the choice, and not the number of bytes.</summary>
+    private int StickyPartition(string topic, int count)
+    {
+        var now = Link.Host.Process.Shard.Now;
+        if (count > 1 && (!_sticky.TryGetValue(topic, out var last) || now >= last.Until))
+        {
+            _sticky[topic] = (Link.Host.Random.Next(count), now.PlusMs(Settings.StickyMs));
+        }
+        return _sticky.GetValueOrDefault(topic).Partition % Math.Max(count, 1);
     }
 
     private void Fail(OutgoingRecord outgoing, Error error)

@@ -51,7 +51,8 @@ internal sealed class RdKafkaProducerSettings
             : int.MaxValue;
         QueueBytesMax = given.Number("queue.buffering.max.kbytes", 1_048_576) * 1_024L;
         _partitioner = given.Word("partitioner") ?? "consistent_random";
-        IsSticky = given.Number("sticky.partitioning.linger.ms", 2 * (int)Sending.LingerMs) > 0
+        StickyMs = given.Number("sticky.partitioning.linger.ms", 2 * (int)Sending.LingerMs);
+        IsSticky = StickyMs > 0
             && PartitionOf(null, 1) is null;
         HasReports = given.Flag("dotnet.producer.enable.delivery.reports", true);
         PollsInBackground = given.Flag("dotnet.producer.enable.background.poll", true);
@@ -76,6 +77,9 @@ internal sealed class RdKafkaProducerSettings
 
     /// <summary>True if records without a key bypass a custom partitioner.</summary>
     public bool IsSticky { get; }
+
+    /// <summary>How long records without a key go to the same partition.</summary>
+    public long StickyMs { get; }
 
     public long QueueBytesMax { get; }
 
