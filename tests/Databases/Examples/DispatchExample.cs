@@ -19,7 +19,7 @@ internal static class DispatchExample
 
         var parcels = ids.Select(id => new ParcelPacked(id, Kilograms: 40)).ToList();
         cluster.Produce("parcels", parcels);
-        cluster.RunUntilQuiet(TimeSpan.FromSeconds(10));
+        cluster.RunUntilQuiet(TimeSpan.FromSeconds(20));
 
         var pickups = cluster.ReadAll<Ignore, string>("pickups")
             .Select(json => JsonSerializer.Deserialize<Pickup>(json, JsonSerializerOptions.Web)!);

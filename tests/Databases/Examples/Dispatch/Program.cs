@@ -1,3 +1,4 @@
+using System;
 using Confluent.Kafka;
 using Dispatch;
 using Microsoft.Extensions.Hosting;
@@ -12,6 +13,9 @@ builder.UseWolverine(options =>
     // Wolverine creates its own tables at each start.
     options.PersistMessagesWithPostgresql(
         settings["Database"] ?? "Host=db;Database=dispatch;Username=dispatch;Password=example", "wolverine");
+
+    // After a lost response to its insert, Wolverine leaves a message in its table until the next start.
+    options.Durability.InboxStaleTime = options.Durability.OutboxStaleTime = TimeSpan.FromSeconds(10);
     options.UseKafka(settings["Kafka"] ?? "kafka.invalid:9092").ConfigureConsumers(consumer =>
     {
         consumer.GroupId = "dispatch";
