@@ -54,6 +54,36 @@ public sealed class AimedFaultTests
         Assert.InRange(TimeSpan.FromTicks(lastCall.Time.Ticks).TotalSeconds, 5, 15);
     }
 
+    [ServerFact(Needs.Postgres)]
+    public void A_service_may_end_when_a_frozen_one_keeps_its_lock()
+    {
+        var scenario = new ClusterScenario(GetType(), nameof(TwoWriters));
+
+        var run = Trial.Of(scenario, ScenarioCase.Parse($"1:2:t::5:l:d8000:freeze,{AtCommit},50000")).Run;
+
+        Assert.Null(run.World.Violation);
+        Assert.Equal([("second", nameof(NpgsqlException))], run.Journal.Tally.Endings);
+    }
+
+    private static void TwoWriters(SimulatedCluster cluster)
+    {
+        cluster.UsePostgres(schemaSql: Sessions.Tables);
+        cluster.Run("first", static _ => Write(TimeSpan.Zero));
+        cluster.Run("second", static _ => Write(TimeSpan.FromSeconds(5)));
+        cluster.RunFor(TimeSpan.FromSeconds(90));
+
+        static async Task Write(TimeSpan delay)
+        {
+            await Task.Delay(delay);
+            await using var one = new NpgsqlConnection("Host=db;Username=shop;Pooling=false");
+            await one.OpenAsync();
+            await using var transaction = await one.BeginTransactionAsync();
+            await using var update = new NpgsqlCommand(Sessions.Bump(1), one);
+            await update.ExecuteNonQueryAsync();
+            await transaction.CommitAsync();
+        }
+    }
+
     private static (string Seen, ScenarioRun Run) Replay(string fault, int instances)
     {
         List<string> seen = [];

@@ -69,17 +69,9 @@ internal sealed class CallEffects : IMessageWatcher
             case CallEffect.CutOff:
                 CutOff(fault.Node, fault.ForMs);
                 break;
-            case CallEffect.Hold:
-                call.Hold = _run.Races.Hold(call, fault.ForMs, told);
-                _run.Aimed.Failing.OnTrouble(fault.Node, fault.ForMs);
-                break;
+            case CallEffect.Hold or CallEffect.Suspend:
             case CallEffect.Slow when call.Server is not null:
-                _run.Races.Hold(call, fault.ForMs, told);    // only finds the rivals for the story
-                BeginTrouble(fault, call);
-                break;
-            case CallEffect.Suspend:
-                Suspend(node, process, _run.Races.Hold(call, fault.ForMs, told));
-                process.GiveWay();
+                BeginRace(fault, call, _run.Races.Hold(call, fault.ForMs, told));
                 break;
             case CallEffect.Fail or CallEffect.Outage or CallEffect.Slow or CallEffect.Deploy
                 or CallEffect.DropConnections or CallEffect.Restart:
@@ -193,6 +185,25 @@ internal sealed class CallEffects : IMessageWatcher
                 break;
             default:
                 _run.Aimed.Failing.Add(fault);
+                break;
+        }
+    }
+
+    /// <summary>A slow call keeps its length. Its hold only finds the rivals for the story.</summary>
+    private void BeginRace(AtCall fault, ServiceCall call, CallHold hold)
+    {
+        switch (fault.Effect)
+        {
+            case CallEffect.Hold:
+                call.Hold = hold;
+                _run.Aimed.Failing.OnTrouble(fault.Node, fault.ForMs);
+                break;
+            case CallEffect.Suspend:
+                Suspend(World.Node(new NodeId(fault.Node)), call.Host.Process, hold);
+                call.Host.Process.GiveWay();
+                break;
+            default:
+                BeginTrouble(fault, call);
                 break;
         }
     }

@@ -85,7 +85,7 @@ internal sealed class ServiceCall(ServiceHost host, ServiceCallKind kind, string
     /// <summary>The database server that the call goes to; null for other calls.</summary>
     public ICalledServer? Server { get; init; }
 
-    /// <summary>What the call does on that server.</summary>
+    /// <summary>The tables and keys that the call uses on that server.</summary>
     public DataAccess? Access { get; init; }
 
     /// <summary>For a write or a commit, the reads of its process on which it may depend.</summary>
