@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Testbed.Testing.Simulation;
 
@@ -11,6 +12,8 @@ internal static class BackendSignals
 {
     private const int NoSuchProcess = 3;
 
+    [SupportedOSPlatformGuard("linux")]
+    [SupportedOSPlatformGuard("macos")]
     public static bool AreSupported => OperatingSystem.IsLinux() || OperatingSystem.IsMacOS();
 
     /// <summary>Sends SIGSTOP.</summary>
@@ -22,12 +25,18 @@ internal static class BackendSignals
     private static void Send(int pid, int signal)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(pid);
+        if (!AreSupported)
+        {
+            throw new PlatformNotSupportedException("This system cannot suspend a process.");
+        }
         if (Kill(pid, signal) != 0 && Marshal.GetLastPInvokeError() != NoSuchProcess)
         {
             throw new IOException($"Its backend takes no signal: {Marshal.GetLastPInvokeErrorMessage()}");
         }
     }
 
+    [SupportedOSPlatform("linux")]
+    [SupportedOSPlatform("macos")]
     [DllImport("libc", EntryPoint = "kill", SetLastError = true)]
     private static extern int Kill(int pid, int signal);
 }
