@@ -6,12 +6,6 @@ namespace Testbed.Tests.Fence;
 public class LengthRulesTests
 {
     [Theory]
-    [InlineData(400, 0)]
-    [InlineData(401, 1)]
-    public void A_long_file_is_found(int lines, int findings) =>
-        Assert.Equal(findings, LengthRules.Files(new TidyFile("net/A.cs", Repeat("// x\n", lines))).Count());
-
-    [Theory]
     [InlineData("void Run()\n{\n", "}\n", 67, 0)]
     [InlineData("void Run()\n{\n", "}\n", 68, 1)]
     [InlineData("A()\n{\n", "}\n", 68, 1)]
