@@ -1,4 +1,4 @@
-# Shared by the procedures; see docs/procedures.md. They read these variables:
+# Shared by the procedures; see docs/maintenance.md. They read these variables:
 #   BOOTSTRAP_SERVER or TESTBED_PROFILE   the cluster
 #   NODE_STOP, NODE_START                 shell commands that get a node id as $1
 #   TESTBED                               the program, by default testbed
