@@ -15,13 +15,13 @@ internal static class FileRules
         ".java", ".yaml", ".service", ".svg", ".slnf", ".png", ".avsc", ".sql",
     ];
 
-    private const string Entry = ".ci/run";
+    private static readonly string[] Entries = [".ci/run", ".ci/long"];
 
     private const UnixFileMode Executable =
         UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     public static IEnumerable<string> Kinds(TidyFile file) =>
-        file.Path == Entry || Extensions.Contains(Path.GetExtension(file.Path))
+        Entries.Contains(file.Path) || Extensions.Contains(Path.GetExtension(file.Path))
             ? []
             : [file.At(1, "is of a kind that the project does not have")];
 

@@ -86,25 +86,20 @@ public sealed class ScenarioCommandTests : IDisposable
         Assert.Equal(run.Report, BillingScenario().Prepare(run.Plan, null).RunUntil(Instant.Never));
     }
 
-    /// <summary>Run this twice. The second process compares with the file that the first has left.</summary>
+    /// <summary>The processes differ in their processor counts and in their hash codes of strings.</summary>
     [LongTheory]
-    [InlineData(10_000)]
-    public void Runs_have_the_same_hashes_in_each_process(int count)
+    [InlineData(20)]
+    public async Task Runs_have_the_same_hashes_in_each_process(int count)
     {
         var scenario = BillingScenario();
         scenario.Settings = new ScenarioSettings { Brokers = 1, EndSize = 10 };
-        var lines = Enumerable.Range(1, count)
-            .Select(
-                seed => $"{scenario.Prepare(scenario.PlanOf((ulong)seed, 1), null).RunUntil(Instant.Never)}")
-            .ToList();
-        Assert.All(lines, static line => Assert.EndsWith(" ok", line));
-        var build = typeof(ScenarioCommandTests).Module.ModuleVersionId;
-        var path = Path.Combine(AppContext.BaseDirectory, $"hashes-{build}.txt");
-        if (File.Exists(path))
+        for (var seed = 1; seed <= count; seed++)
         {
-            Assert.Equal(File.ReadAllLines(path), lines);
+            var plan = Save(scenario.PlanOf((ulong)seed, services: 1));
+            var one = await HashOf(plan, processors: "1");
+            var other = await HashOf(plan, processors: "8");
+            Assert.True(one == other, $"seed {seed} has the hashes {one} and {other}");
         }
-        File.WriteAllLines(path, lines);
     }
 
     public void Dispose() => _folder.Delete(recursive: true);
@@ -126,16 +121,29 @@ public sealed class ScenarioCommandTests : IDisposable
         return In("plan.json");
     }
 
-    private async Task<string> Testbed(int exitCode, params string[] arguments)
+    private async Task<string> HashOf(string plan, string processors)
     {
-        var start = new ProcessStartInfo(
-            "dotnet", [Path.Combine(AppContext.BaseDirectory, "testbed.dll"), .. arguments])
+        var start = StartOf(["sim", "replay", plan, "--assembly", Tests]);
+        start.Environment["DOTNET_PROCESSOR_COUNT"] = processors;
+        var text = await Run(start, exitCode: 0);
+        Assert.Contains(" hash=", text);
+        return text.Split(" hash=")[1].Split(' ')[0];
+    }
+
+    private Task<string> Testbed(int exitCode, params string[] arguments) =>
+        Run(StartOf(arguments), exitCode);
+
+    private ProcessStartInfo StartOf(string[] arguments) =>
+        new("dotnet", [Path.Combine(AppContext.BaseDirectory, "testbed.dll"), .. arguments])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             UseShellExecute = false,
             WorkingDirectory = _folder.FullName,
         };
+
+    private static async Task<string> Run(ProcessStartInfo start, int exitCode)
+    {
         using var process = Process.Start(start)!;
         var errors = process.StandardError.ReadToEndAsync();
         var text = await process.StandardOutput.ReadToEndAsync() + await errors;

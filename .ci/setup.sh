@@ -1,0 +1,81 @@
+# shellcheck shell=bash
+# The environment and the installers that .ci/run and .ci/long share.
+
+export CI=true    # lock files are binding
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en
+export MSBUILDDISABLENODEREUSE=1 MSBUILDTERMINALLOGGER=off
+export UseSharedCompilation=true    # a compiler that starts anew for each project takes twice as long
+export DOTNET_TieredPGO=0           # most processes end before profiling pays off
+
+readonly attempts_max=4
+readonly clients=(kcat iproute2 python3-kafka python3-confluent-kafka python3-lz4 python3-snappy python3-zstandard)
+
+# Registries fail now and then: tries a command again, after 5, 10, 15 seconds.
+retry() {
+    local attempt
+    for ((attempt = 1; attempt <= attempts_max; attempt++)); do
+        "$@" && return 0
+        echo "attempt $attempt of $attempts_max failed: $*" >&2
+        ((attempt == attempts_max)) || sleep $((attempt * 5))
+    done
+    return 1
+}
+
+as_root() {
+    if [[ $EUID -eq 0 ]]; then "$@"; else sudo -n "$@"; fi
+}
+
+apt_install() {
+    as_root apt-get update -q && as_root env DEBIAN_FRONTEND=noninteractive \
+        apt-get install -y -q --no-install-recommends "$@"
+}
+
+is_installed() {
+    dpkg-query -W -f='${Status}\n' "$1" 2>/dev/null | grep -q 'install ok installed'
+}
+
+# Debian's packages are for Debian's own /usr/bin/python3. What is there already is not asked for again.
+
+install_packages() {
+    local package wanted=()
+    for package in "${clients[@]}" ; do
+        is_installed "$package" || wanted+=("$package")
+    done
+    command -v npm >/dev/null || wanted+=(nodejs npm)
+    ((${#wanted[@]} == 0)) || retry apt_install "${wanted[@]}"
+}
+
+# The tests start private servers. While a policy-rc.d returns 101, Debian's packages start no services.
+install_databases() {
+    local wanted=() policy=/usr/sbin/policy-rc.d status=0
+    compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || wanted+=(postgresql)
+    command -v redis-server >/dev/null || wanted+=(redis-server)
+    ((${#wanted[@]} > 0)) || return 0
+    if [[ -e $policy ]]; then
+        retry apt_install "${wanted[@]}"
+        return
+    fi
+    printf '#!/bin/sh\nexit 101\n' | as_root tee "$policy" >/dev/null && as_root chmod +x "$policy" || return
+    retry apt_install "${wanted[@]}" || status=$?
+    as_root rm "$policy"
+    return $status
+}
+
+# Shows pages of simulated runs; asked for by itself, so that nothing else waits for it.
+install_browser() {
+    command -v chromium >/dev/null || apt_install chromium
+}
+
+# Tries the alert rules and the dashboard.
+install_prometheus() {
+    command -v promtool >/dev/null || apt_install prometheus
+}
+
+# Runs the build with the .NET of Windows, in tests/Platforms.
+install_wine() {
+    command -v wine >/dev/null || { [[ $(uname -m) == x86_64 ]] && apt_install wine wine64; }
+}
+
+install_node_client() {
+    retry npm ci --prefix tests/Interop/node --no-audit --no-fund
+}
