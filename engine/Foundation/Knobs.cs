@@ -138,12 +138,6 @@ internal sealed class Knobs(IKnobChoice choice)
 
     // Groups and transactions
 
-    /// <summary>
-    /// Whether a new cluster enables and advertises share groups and streams groups. A plan without such
-    /// groups does not, because the additional bytes would change the timing of saved plans.
-    /// </summary>
-    public bool HasNewerGroups { get; init; } = true;
-
     /// <summary>The bytes of its log that a loading coordinator reads at once.</summary>
     public int CoordinatorReadBytes { get; } = choice.Of(MiB, 256, 8 * KiB);
 

@@ -21,8 +21,6 @@ internal sealed class ClusterFormat(Plan plan)
 {
     private const long FormatMsMax = 60_000;
 
-    private readonly Knobs _knobs = PlanKnobs.Of(plan with { Knobs = null });
-
     private ScramMechanism? Scram => plan.Security is { } it ? SimUsers.ScramOf(it.Mechanism) : null;
 
     /// <summary>Call before the node's first unit of work.</summary>
@@ -32,7 +30,7 @@ internal sealed class ClusterFormat(Plan plan)
         {
             return;
         }
-        var scratch = new World(new WorldOptions { Seed = ~world.Seed, Knobs = _knobs });
+        var scratch = new World(new WorldOptions { Seed = ~world.Seed });
         var options = new NodeOptions { DiskNames = [.. node.Disks.Select(static disk => disk.Name)] };
         string? problem = "the format has not finished";
         var formatted = scratch.AddNode(node.Id, shard => _ = Format(shard), options);
@@ -69,7 +67,7 @@ internal sealed class ClusterFormat(Plan plan)
             : [],
     };
 
-    private IEnumerable<IMetadataRecord> LevelsAt(short version) => Features.OfNewClusterWith(_knobs)
+    private static IEnumerable<IMetadataRecord> LevelsAt(short version) => Features.OfNewCluster
         .Where(static it => it.Name != Features.EligibleLeaderReplicas)
         .Select(it => new FeatureLevelRecord
         {

@@ -1,4 +1,3 @@
-using System.Threading.Tasks;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -10,5 +9,5 @@ public sealed class ClusterWitnessTests(ITestOutputHelper output)
 {
     [Theory]
     [MemberData(nameof(PlantedBugs.ClusterNames), MemberType = typeof(PlantedBugs))]
-    public Task A_witness_shows_the_bug_at_once(string name) => WitnessRuns.ShowAtOnce(name, output);
+    public void A_witness_shows_the_bug_at_once(string name) => WitnessRuns.ShowAtOnce(name, output);
 }

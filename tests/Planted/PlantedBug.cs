@@ -1,7 +1,7 @@
-using System;
 using System.Collections.Generic;
 using System.IO;
 using Testbed.Sim.Plans;
+using Testbed.Tests.Shared;
 
 namespace Testbed.Tests.Planted;
 
@@ -12,6 +12,8 @@ namespace Testbed.Tests.Planted;
 internal sealed record PlantedBug(
     string Name, IReadOnlyList<string> Promises, IReadOnlyList<SourceEdit> Edits)
 {
+    public static string WitnessFolder => Path.Combine(RepositoryFolder.Root, "tests/Planted/Witnesses");
+
     /// <summary>How sweeps find it; null for the usual modes in turn.</summary>
     public SearchMode? Mode { get; init; }
 
@@ -28,10 +30,7 @@ internal sealed record PlantedBug(
     public bool NeedsSecurity { get; init; }
 
     /// <summary>A plan that shows it at once.</summary>
-    public string Witness => Path.Combine(AppContext.BaseDirectory, "Witnesses", $"{Name}.json");
-
-    /// <summary>Where a search leaves the plan that it has found and made small: another witness.</summary>
-    public string NewWitness => Path.Combine(AppContext.BaseDirectory, "NewWitnesses", $"{Name}.json");
+    public string Witness => Path.Combine(WitnessFolder, $"{Name}.json");
 
     public override string ToString() => Name;
 }

@@ -94,9 +94,6 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         output.WriteLine(shrink.Output);
         var path = Path.Combine(program.Folder, "small.json");
         var small = PlanText.Read(await File.ReadAllTextAsync(path));
-        Directory.CreateDirectory(Path.GetDirectoryName(bug.NewWitness)!);
-        await File.WriteAllTextAsync(bug.NewWitness, PlanText.Write(small with { Outcome = null }));
-        output.WriteLine($"a witness: {bug.NewWitness}");
         Assert.True(small.Faults.Count <= FaultsLeftMax, $"{small.Faults.Count} faults are left");
         Assert.Equal(1, (await program.Run("sim", "replay", "small.json")).ExitCode);
         Assert.StartsWith($"broken promise {small.Outcome!.Promise}", replay.Output);

@@ -147,21 +147,16 @@ internal sealed class LogWriter(IShard shard, PartitionLog log, LogStore store, 
     /// </summary>
     private async EngineTask<IoStatus> SaveCheckpoint(RecoveryCheckpoint checkpoint)
     {
-        var status = await SyncAndRoll(checkpoint, store.Settings);
-        if (status == IoStatus.Ok)
-        {
-            log.OnCheckpoint(checkpoint.At);
-        }
-        return status;
-    }
-
-    private async EngineTask<IoStatus> SyncAndRoll(RecoveryCheckpoint checkpoint, LogSettings current)
-    {
+        var current = store.Settings;
         var status = store.HasActive ? await SyncActiveSegment(checkpoint) : IoStatus.Ok;
         if (status == IoStatus.Ok && checkpoint.BeginsSegment)
         {
             status = await BeginSegment(checkpoint.At, current);
             status = status == IoStatus.Ok ? await DropSnapshots() : status;
+        }
+        if (status == IoStatus.Ok)
+        {
+            log.OnCheckpoint(checkpoint.At);
         }
         return status;
     }

@@ -105,25 +105,25 @@ internal static class ApiTable
     // Version 1 of these APIs is for parts of KIP-1071 that Kafka 4.3 and Testbed lack.
     private static IApiRow[] OfStreamsGroups =>
     [
-        NewerRow<StreamsGroupHeartbeatRequest>()
+        Row<StreamsGroupHeartbeatRequest>()
             .OnBroker(it => new StreamsGroupHeartbeatHandler(it.Admin, it.Groups))
             .WithoutNewestVersion(),
-        NewerRow<StreamsGroupDescribeRequest>()
+        Row<StreamsGroupDescribeRequest>()
             .OnBroker(it => new StreamsGroupDescribeHandler(it.Node, it.Groups))
             .WithoutNewestVersion(),
     ];
 
     private static IApiRow[] OfShares =>
     [
-        NewerRow<ShareGroupHeartbeatRequest>().OnBroker(it => new ShareGroupHeartbeatHandler(it.Shares)),
-        NewerRow<ShareGroupDescribeRequest>()
+        Row<ShareGroupHeartbeatRequest>().OnBroker(it => new ShareGroupHeartbeatHandler(it.Shares)),
+        Row<ShareGroupDescribeRequest>()
             .OnBroker(it => new ShareGroupDescribeHandler(it.Node, it.Groups)),
-        NewerRow<ShareFetchRequest>().OnBroker(it => new ShareFetchHandler(it.Shares)),
-        NewerRow<ShareAcknowledgeRequest>().OnBroker(it => new ShareAcknowledgeHandler(it.Shares)),
-        NewerRow<DescribeShareGroupOffsetsRequest>()
+        Row<ShareFetchRequest>().OnBroker(it => new ShareFetchHandler(it.Shares)),
+        Row<ShareAcknowledgeRequest>().OnBroker(it => new ShareAcknowledgeHandler(it.Shares)),
+        Row<DescribeShareGroupOffsetsRequest>()
             .OnBroker(it => new DescribeShareOffsetsHandler(it.Shares)),
-        NewerRow<AlterShareGroupOffsetsRequest>().OnBroker(it => new AlterShareOffsetsHandler(it.Shares)),
-        NewerRow<DeleteShareGroupOffsetsRequest>().OnBroker(it => new DeleteShareOffsetsHandler(it.Shares)),
+        Row<AlterShareGroupOffsetsRequest>().OnBroker(it => new AlterShareOffsetsHandler(it.Shares)),
+        Row<DeleteShareGroupOffsetsRequest>().OnBroker(it => new DeleteShareOffsetsHandler(it.Shares)),
         StateRow<InitializeShareGroupStateRequest>(
             ShareStateRequests.Calls, ShareStateResponses.OfInitialize),
         StateRow<ReadShareGroupStateRequest>(ShareStateRequests.Calls, ShareStateResponses.OfRead),
@@ -275,14 +275,9 @@ internal static class ApiTable
     private static ApiRow<TRequest> Row<TRequest>()
         where TRequest : class, IRequest<TRequest> => new();
 
-    /// <summary>Starts the row of an API of share groups or streams groups.</summary>
-    private static ApiRow<TRequest> NewerRow<TRequest>()
-        where TRequest : class, IRequest<TRequest> =>
-        Row<TRequest>().AdvertisedIf(static node => node.Shard.Knobs.HasNewerGroups);
-
     private static ApiRow<TRequest> StateRow<TRequest>(
         Func<TRequest, IEnumerable<ShareCall>> unpack, Func<List<ShareReply>, IResponse> pack)
-        where TRequest : class, IRequest<TRequest> => NewerRow<TRequest>()
+        where TRequest : class, IRequest<TRequest> => Row<TRequest>()
             .OnBroker(it => new ShareStateHandler<TRequest>(it.Shares.Coordinator, unpack, pack));
 
     private static IResponse RefuseLogin(NodeContext node, IRequest request, RequestAccess access) =>

@@ -41,8 +41,7 @@ public static class NodeFormat
         IReadOnlyList<Voter> voters =
             options.IsStandalone ? [QuorumRoles.OwnVoter(settings, own)] : options.InitialVoters;
         var status = isNew && options.FirstRecords.Count > 0
-            ? await BootstrapSnapshot.WriteRecords(
-                shard, metadata.Disk, WithLevels(shard.Knobs, options.FirstRecords))
+            ? await BootstrapSnapshot.WriteRecords(shard, metadata.Disk, WithLevels(options.FirstRecords))
             : IoStatus.Ok;
         if (isNew && voters.Count > 0 && status == IoStatus.Ok)
         {
@@ -54,10 +53,9 @@ public static class NodeFormat
     }
 
     /// <summary>Kafka does not start if bootstrap.checkpoint lacks metadata.version.</summary>
-    private static IReadOnlyList<IMetadataRecord> WithLevels(
-        Knobs knobs, IReadOnlyList<IMetadataRecord> records)
+    private static IReadOnlyList<IMetadataRecord> WithLevels(IReadOnlyList<IMetadataRecord> records)
     {
-        var levels = Features.OfNewClusterWith(knobs).Select(
+        var levels = Features.OfNewCluster.Select(
             static it => new FeatureLevelRecord { Name = it.Name, FeatureLevel = it.Level });
         return records.OfType<FeatureLevelRecord>().Any() ? records : [.. levels, .. records];
     }

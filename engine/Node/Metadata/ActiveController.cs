@@ -281,7 +281,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
             }
             draft.Add(record);
         }
-        foreach (var (feature, level) in Features.OfNewClusterWith(_shard.Knobs))
+        foreach (var (feature, level) in Features.OfNewCluster)
         {
             if (!_quorum.BootstrapRecords.OfType<FeatureLevelRecord>().Any())
             {

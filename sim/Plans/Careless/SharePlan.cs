@@ -9,7 +9,7 @@ namespace Testbed.Sim.Plans;
 /// <summary>
 /// A client of a share group. It uses its topic, which churners fill, and the topic `errands`.
 /// </summary>
-internal abstract record SharePlan : ClientPlan, INewerGroupsPlan
+internal abstract record SharePlan : ClientPlan
 {
     /// <summary>The topic that the administrator creates, fills, grows and deletes.</summary>
     internal const string Errands = "errands";

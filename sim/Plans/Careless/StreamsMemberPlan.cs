@@ -7,7 +7,7 @@ namespace Testbed.Sim.Plans;
 /// <summary>
 /// A thread of a Kafka Streams application, which is a member of a streams group (KIP-1071).
 /// </summary>
-internal sealed record StreamsMemberPlan : CarelessPlan, INewerGroupsPlan
+internal sealed record StreamsMemberPlan : CarelessPlan
 {
     /// <summary>The process id, which the threads of one process share.</summary>
     public required string Process { get; init; }

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using System.Text.Json;
 using Testbed.Foundation;
 
@@ -9,10 +8,7 @@ namespace Testbed.Sim.Plans;
 /// <summary>Draws, validates and applies <see cref="Plan.Knobs"/>.</summary>
 internal static class PlanKnobs
 {
-    public static Knobs Of(Plan plan) => new(plan.Knobs is null ? new UsualKnobChoice() : new Choice(plan))
-    {
-        HasNewerGroups = plan.Clients.OfType<INewerGroupsPlan>().Any(),
-    };
+    public static Knobs Of(Plan plan) => new(plan.Knobs is null ? new UsualKnobChoice() : new Choice(plan));
 
     /// <summary>
     /// Turns a random share of the knobs, because one small limit can hide the code behind another.
@@ -82,6 +78,3 @@ internal static class PlanKnobs
         }
     }
 }
-
-/// <summary>Marks the plan of a client that needs share groups or streams groups.</summary>
-internal interface INewerGroupsPlan;

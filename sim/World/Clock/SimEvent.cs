@@ -9,7 +9,7 @@ namespace Testbed.Sim;
 /// </summary>
 public readonly record struct SimEvent(SimShard? Shard, IWork Work, long Token, SimEventKind Kind);
 
-/// <summary>The source of an event. Do not change the numbers, because they enter the trace hash.</summary>
+/// <summary>The source of an event.</summary>
 public enum SimEventKind
 {
     /// <summary>An action of the simulator itself, such as the start or end of a fault.</summary>

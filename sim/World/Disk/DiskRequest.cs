@@ -14,9 +14,7 @@ public readonly record struct DiskRequest(
     public bool HasSuffix(string suffix) => Path.EndsWith(suffix, StringComparison.Ordinal);
 }
 
-/// <summary>
-/// The kind of a disk operation. Do not change the numbers, because they enter the trace hash.
-/// </summary>
+/// <summary>The kind of a disk operation.</summary>
 public enum DiskRequestKind
 {
     Open = 0,

@@ -54,10 +54,6 @@ public static class Features
         (ShareVersion, 1),
         (StreamsVersion, 1),
     ];
-
-    /// <inheritdoc cref="Knobs.HasNewerGroups"/>
-    internal static IEnumerable<(string Name, short Level)> OfNewClusterWith(Knobs knobs) =>
-        OfNewCluster.Where(it => knobs.HasNewerGroups || it.Name is not (ShareVersion or StreamsVersion));
 }
 
 /// <summary>The inclusive range of levels that a node supports for a feature.</summary>
