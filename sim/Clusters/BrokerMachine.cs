@@ -8,6 +8,7 @@ using Testbed.Models.Histories;
 using Testbed.Node.Metadata;
 using Testbed.Node.Settings;
 using Testbed.Sim.Faults;
+using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Runs;
@@ -120,13 +121,15 @@ internal sealed class BrokerMachine : IWork, IFaultMachine
             OnRefused(shard, problem);
             return;
         }
+        _world.Promises.Count(RunPromises.Starts);
         (_running, _runningOn) = (node, shard);
         Node.View = new BrokerView(node, _own);
     }
 
     private void OnRefused(IShard shard, string problem)
     {
-        if (DiskTroubles == 0 && _cluster.Plan.Promises == PromiseScope.All)
+        var excuse = Excuse.Damage.If(_cluster.Plan.Promises != PromiseScope.All);
+        if (_world.Promises.Judges(RunPromises.Starts, excuse.Or(Excuse.Fault.If(DiskTroubles > 0))))
         {
             var words = $"the node failed to start: {problem}";
             _world.Fail(new BrokenPromise(RunPromises.Starts, words), Node.Id);

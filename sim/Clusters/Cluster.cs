@@ -41,10 +41,10 @@ internal sealed class Cluster : IFaultTarget
     public OracleSet Oracles { get; }
 
     /// <summary>Called when the data on a disk can no longer be trusted.</summary>
-    public Action<SimDisk, DamageKind>? Damaged { get; set; }
+    public DamageListener? Damaged { get; set; }
 
     /// <summary>Called when faults have left only a replica that lacks committed records.</summary>
-    public Action<SimDisk, DamageKind>? LossExceeded { get; set; }
+    public DamageListener? LossExceeded { get; set; }
 
     /// <summary>The bootstrap servers for clients.</summary>
     public IReadOnlyList<NetworkAddress> Bootstrap
@@ -106,8 +106,9 @@ internal sealed class Cluster : IFaultTarget
     public void Crash(SimNode machine, CrashKind kind, CrashDamage damage = CrashDamage.Drawn)
     {
         var losesPower = kind == CrashKind.PowerCut || HasFreshFailure(machine);
-        var isPowerCut = losesPower && (_budget.TryTake(machine) || Plan.Promises == PromiseScope.Safety);
-        if (isPowerCut && Plan.Promises == PromiseScope.Safety)
+        var isBearable = losesPower && _budget.TryTake(machine);
+        var isPowerCut = isBearable || (losesPower && Plan.Promises == PromiseScope.Safety);
+        if (isPowerCut && !isBearable)
         {
             machine.Disks.ToList().ForEach(disk => Damaged?.Invoke(disk, DamageKind.Unsynced));
         }
@@ -132,8 +133,7 @@ internal sealed class Cluster : IFaultTarget
         }
         if (Plan.Promises == PromiseScope.Safety)
         {
-            machine.Disks.ToList().ForEach(disk => Damaged?.Invoke(disk, DamageKind.Unsynced));
-            machine.Crash(CrashKind.PowerCut);
+            Crash(machine, CrashKind.PowerCut);
         }
         else
         {
@@ -154,9 +154,10 @@ internal sealed class Cluster : IFaultTarget
             Crash(machine, CrashKind.PowerCut);
             return;
         }
-        var isLoss = _budget.TryTake(machine) || Plan.Promises == PromiseScope.Safety;
+        var isBearable = _budget.TryTake(machine);
+        var isLoss = isBearable || Plan.Promises == PromiseScope.Safety;
         var isRemount = isLoss || _budget.TryDoubt(machine);
-        if (Plan.Promises == PromiseScope.Safety)
+        if (isLoss && !isBearable)
         {
             Damaged?.Invoke(disk, DamageKind.Unsynced);
         }

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
+using Testbed.Node.Coordinators;
 using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Runs;
@@ -12,6 +13,8 @@ namespace Testbed.Sim.Runs;
 /// </summary>
 internal sealed class LossBudget(Cluster cluster)
 {
+    private const string MinInSync = "min.insync.replicas";
+
     private readonly SortedDictionary<TopicPartition, SortedSet<int>> _suffered = [];    // nodes with a loss
     private readonly List<(SimNode Machine, TopicPartition Partition)> _unnoticed = [];
 
@@ -24,7 +27,7 @@ internal sealed class LossBudget(Cluster cluster)
         foreach (var partition in ReplicasOf(machine))
         {
             var open = StillOpen(partition, machine.Id);
-            if ((MaxOf(TopicOf(partition)) ?? (open.Count > 0 ? int.MaxValue : null)) is not { } max)
+            if ((MaxOf(partition) ?? (open.Count > 0 ? int.MaxValue : null)) is not { } max)
             {
                 continue;    // the topic is synced, and no other replica has lost data
             }
@@ -49,7 +52,7 @@ internal sealed class LossBudget(Cluster cluster)
         {
             var open = StillOpen(partition, machine.Id);
             var topic = TopicOf(partition);
-            if ((MaxOf(topic) is null && open.Count == 0) || topic is { Replicas: 1 })
+            if ((MaxOf(partition) is null && open.Count == 0) || topic is { Replicas: 1 })
             {
                 continue;    // whichever replica is elected has every record
             }
@@ -72,7 +75,7 @@ internal sealed class LossBudget(Cluster cluster)
         var open = StillOpen(partition, machine.Id);
         // A second replica of a topic with replication factor 1 does not count, because it is temporary.
         var isBearable = TopicOf(partition) is not { Replicas: 1 }
-            && open.Count < (MaxOf(TopicOf(partition)) ?? int.MaxValue)
+            && open.Count < (MaxOf(partition) ?? int.MaxValue)
             && HasAnother(partition, machine.Id, open);
         if (isBearable)
         {
@@ -123,8 +126,27 @@ internal sealed class LossBudget(Cluster cluster)
     private TopicPlan? TopicOf(TopicPartition partition) =>
         cluster.Plan.Topics.FirstOrDefault(one => one.Name == partition.Topic);
 
-    private int? MaxOf(TopicPlan? topic) =>
-        topic is null ? null : topic.LossyCrashesMax ?? (cluster.Plan.IsSynced(topic.Name) ? null : 0);
+    /// <summary>Returns how many replicas may lose unsynced records at once; null for any number.</summary>
+    private int? MaxOf(TopicPartition partition)
+    {
+        var isSynced = cluster.Plan.IsSynced(partition.Topic);
+        if (TopicOf(partition) is { } topic)
+        {
+            return topic.LossyCrashesMax ?? (isSynced ? null : 0);
+        }
+        if (isSynced || !cluster.Plan.IsStrict)
+        {
+            return null;
+        }
+
+        // Clients raise min.insync.replicas of the coordinators' topics, and give any value to their own.
+        var own = cluster.NewestMetadata
+            .Configs(new ConfigResource(ConfigResourceType.Topic, partition.Topic));
+        var hasTwo = partition.Topic == GroupCoordinator.Topic
+            ? cluster.Machines.TrueForAll(static it => it.Setting(MinInSync, 1) > 1)
+            : own.Find(MinInSync) is not (null or "1");
+        return TopicNames.IsInternal(partition.Topic) && hasTwo && own.Find(MinInSync) != "1" ? 1 : 0;
+    }
 
     /// <summary>
     /// Returns the other nodes that lost data of the partition and have not rejoined the ISR.

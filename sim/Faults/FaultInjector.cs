@@ -138,8 +138,8 @@ public sealed class FaultInjector
         Node(node).Disks.First(disk => disk.Name == name);
 
     /// <summary>Reports that the data on this disk can no longer be trusted.</summary>
-    internal void Damage(SimDisk disk, DamageKind kind = DamageKind.Anything) =>
-        Cluster.Damaged?.Invoke(disk, kind);
+    internal void Damage(SimDisk disk, DamageKind kind = DamageKind.Anything, string? path = null) =>
+        Cluster.Damaged?.Invoke(disk, kind, path);
 
     /// <summary>
     /// Applies a fault to a disk's operations for a while. With needsRestart the machine reboots afterwards,

@@ -18,7 +18,7 @@ internal interface IFaultTarget
 
     MetadataImage NewestMetadata { get; }
 
-    Action<SimDisk, DamageKind>? Damaged { get; }
+    DamageListener? Damaged { get; }
 
     IEnumerable<int> ClientsOf(string topic);
 
@@ -35,6 +35,9 @@ internal interface IFaultTarget
     void KillAndReplace(
         SimNode machine, SimDisk disk, TopicPartition partition, SortedDictionary<string, byte[]>? copy);
 }
+
+/// <summary>Learns of damage to a disk. The path names the file, if only one is hit.</summary>
+internal delegate void DamageListener(SimDisk disk, DamageKind kind, string? path = null);
 
 /// <summary>The supervisor of one node's process, as faults see it.</summary>
 internal interface IFaultMachine

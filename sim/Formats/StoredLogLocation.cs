@@ -1,5 +1,4 @@
 using System;
-using System.Globalization;
 using System.Linq;
 using System.Text;
 using Testbed.Foundation;
@@ -12,15 +11,7 @@ internal sealed record StoredLogLocation(SimDisk Disk, DirectoryNode Directory)
     /// <summary>
     /// Parses a directory name such as topic-7. Returns null if it is not a partition name.
     /// </summary>
-    public static TopicPartition? PartitionOf(string name)
-    {
-        var dash = name.LastIndexOf('-');
-        var digits = name.AsSpan(dash + 1);
-        var style = NumberStyles.None;
-        return dash > 0 && int.TryParse(digits, style, CultureInfo.InvariantCulture, out var index)
-            ? new TopicPartition(name[..dash], index)
-            : null;
-    }
+    public static TopicPartition? PartitionOf(string name) => DiskTree.PartitionOf(name);
 
     /// <summary>Returns null if the node has no directory for the partition.</summary>
     public static StoredLogLocation? Find(SimNode node, TopicPartition partition) =>

@@ -196,10 +196,7 @@ public sealed class OracleSet
         _inspection.Run(_world);
         _compacted.OnRest(_world);
         Audit?.OnRest();
-        if (!_world.Damage.IsAny)
-        {
-            _alike.Check(_world);
-        }
+        _alike.Check(_world);
     }
 
     private static Func<string, T> OncePerTopic<T>(Func<string, T> ask)

@@ -33,7 +33,7 @@ internal sealed class PartitionOffsetChecks(ReadIsCommitted committed, StableOff
             {
                 continue;
             }
-            if (OffsetsInOrder.Check(view) is { } broken)
+            if (world.Promises.Judges(OffsetsInOrder.PromiseId) && OffsetsInOrder.Check(view) is { } broken)
             {
                 world.Fail(broken, node);
             }

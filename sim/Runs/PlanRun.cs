@@ -113,6 +113,7 @@ public sealed class PlanRun : IPlanRun
             World.AddNode(new NodeId(client.Id), shard => _programs.Start(client, shard));
         }
         Faults.Schedule(_plan.Faults);
+        World.Promises.Count([WorldPromises.Assertion, WorldPromises.NoException, WorldPromises.TimeGoesOn]);
         var end = new Instant(0).PlusMs(_plan.DurationMs);
         if (World.RunUntil(Instant.Min(end, _until)) && end < _until)
         {
@@ -126,18 +127,18 @@ public sealed class PlanRun : IPlanRun
     /// Relaxes the checks for a damaged disk if the plan allows data loss (PromiseScope.Safety). In other
     /// plans, the damage is meant to cause a violation, which tests the oracles.
     /// </summary>
-    private void OnDamaged(SimDisk disk, DamageKind kind)
+    private void OnDamaged(SimDisk disk, DamageKind kind, string? path)
     {
         if (_plan.Promises == PromiseScope.Safety)
         {
-            RelaxChecks(disk, kind);
+            RelaxChecks(disk, kind, path);
         }
     }
 
-    private void RelaxChecks(SimDisk disk, DamageKind kind)
+    private void RelaxChecks(SimDisk disk, DamageKind kind, string? path)
     {
         _expected.IsDamaged = true;
-        World.Damage.Add(disk, World.Now, kind);
+        World.Damage.Add(disk, World.Now, kind, path);
     }
 
     /// <summary>
@@ -146,6 +147,7 @@ public sealed class PlanRun : IPlanRun
     /// </summary>
     private void ReadBack(Instant deadline)
     {
+        World.Promises.Count(RunPromises.Responds, ExcuseForRecovery);
         var workers = IdsOf(static client => client is ProducerPlan or TunerPlan or TransactionalPlan);
         workers.AddRange(IdsOf(static client => client is RawRecordsPlan or RegistryUserPlan));
         Converge(workers, _expected.Done.Contains, "a client did not finish its pending work", deadline);
@@ -179,6 +181,8 @@ public sealed class PlanRun : IPlanRun
 
     private bool MustRecover => _plan.Promises == PromiseScope.All && !_expected.IsDamaged;
 
+    private Excuse ExcuseForRecovery => Excuse.Damage.If(!MustRecover);
+
     private List<int> IdsOf(Func<ClientPlan, bool> isWanted) =>
         [.. _plan.Clients.Where(isWanted).Select(static client => client.Id)];
 
@@ -187,6 +191,10 @@ public sealed class PlanRun : IPlanRun
     {
         var limit = Instant.Min(deadline, _until);
         var isDone = World.RunWhile(() => Unfinished() is not null, limit);
+        if (_oracles.Transactions.Entries.Count > 0)
+        {
+            World.Promises.Count(["T7", "T10"], ExcuseForRecovery);
+        }
         if (!isDone && limit == deadline && MustRecover && Unfinished() is { } broken)
         {
             World.Fail(broken, NodeId.None);
@@ -221,6 +229,7 @@ public sealed class PlanRun : IPlanRun
     {
         var limit = Instant.Min(deadline, _until);
         var isDone = World.RunWhile(() => !_oracles.AreReplicasTogether, limit);
+        World.Promises.Count(RunPromises.Replicates, ExcuseForRecovery);
         if (!isDone && limit == deadline && World.Violation is null && MustRecover)
         {
             var words = $"within {_plan.ConvergeMs} ms after the last fault not all replicas got in sync";

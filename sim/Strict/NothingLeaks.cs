@@ -18,8 +18,12 @@ internal static class NothingLeaks
     public static void Check(Cluster cluster)
     {
         var world = cluster.World;
-        foreach (var machine in cluster.Machines.Where(it => it.Running is not null && !world.Damage.IsAny))
+        foreach (var machine in cluster.Machines.Where(static it => it.Running is not null))
         {
+            if (!world.Promises.Judges(PromiseId, world.Damage.ExcuseForAll))
+            {
+                continue;
+            }
             var (node, shard) = (machine.Node, machine.Node.Shard!);
             var stored = node.Disks.SelectMany(static disk => FilesIn(disk.Tree.Root)).ToHashSet();
             var spare = shard.OpenFiles.FindAll(file => !stored.Remove(file.Node));

@@ -88,6 +88,7 @@ internal sealed class ReservesHold(Cluster cluster)
         {
             _directories[directory] = known = (space, cluster.World.Now);
         }
+        cluster.World.Promises.Count(PromiseId);
         var passedMs = cluster.World.Now.MsSince(Instant.Max(known.Since, machine.Node.PausedUntil));
         if (space == Space.Ample && directory.Room.IsFull && passedMs > ResumeWithinMs)
         {

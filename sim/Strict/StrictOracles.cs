@@ -10,8 +10,8 @@ using Testbed.Wire;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Attaches the oracles of a strict plan, and passes them the nodes' calls and decisions. They stand down
-/// once a disk is damaged.
+/// Attaches the oracles of a strict plan, and passes them the nodes' calls and decisions. Damage to the
+/// metadata ends all their checks. Other damage ends only the checks of errors and of timing.
 /// </summary>
 internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
 {
@@ -21,6 +21,9 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
     private readonly World _world;
     private readonly Dictionary<string, NodeId> _hosts = [];
     private readonly List<ServedCall> _open = [];
+    private readonly Backlogs _backlogs;
+    private readonly CheckedTime _time;
+    private readonly LeadersTakeRecords _records;
     private readonly ConnectionsStayOpen _connections;
     private readonly ErrorsHaveCauses _errors;
     private readonly ResponsesArePrompt _responses;
@@ -47,24 +50,29 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
             _hosts.Add(SimNode.HostOf(id), id);
         }
         Disturbances = new Disturbances(cluster);
-        _errors = new ErrorsHaveCauses(cluster, Disturbances);
-        _responses = new ResponsesArePrompt(cluster, Disturbances);
-        _changes = new ChangesHaveCauses(cluster, Disturbances);
+        _backlogs = new Backlogs(cluster);
+        _time = new CheckedTime(cluster, Disturbances, _backlogs);
+        var disks = new DiskFailures(cluster, Disturbances);
+        _world.Trace.AddDiskWatcher(disks);
+        _errors = new ErrorsHaveCauses(cluster, Disturbances, _backlogs, disks);
+        _records = new LeadersTakeRecords(cluster, Disturbances);
+        _responses = new ResponsesArePrompt(cluster, Disturbances, _backlogs);
+        _changes = new ChangesHaveCauses(cluster, Disturbances, _backlogs);
         _settles = new ClusterSettles(cluster, Disturbances);
         _leaders = new LeadersKeepTheIsr(cluster);
         _decisions = new ControllerDecisions(cluster, Disturbances);
         _images = new ImagesAreComplete(cluster);
         _voters = new VotersAreAsked(cluster, Disturbances);
         _throttles = new ThrottlesHold(cluster, Disturbances);
-        _failover = new FailoverIsFast(cluster, Disturbances);
-        _quorum = new QuorumKeepsTime(cluster, Disturbances);
+        _failover = new FailoverIsFast(cluster, Disturbances, _backlogs, disks);
+        _quorum = new QuorumKeepsTime(cluster, Disturbances, disks);
         _topics = new TopicsAreAsked(_world, Disturbances);
         _deletions = new DeletionsReachFollowers(cluster);
         _reserves = new ReservesHold(cluster);
         IOracle[] oracles =
         [
             _changes, Disturbances, _leaders, _decisions, _voters, _failover, _quorum, _deletions,
-            new RestartsStayClean(cluster, Disturbances), new EmptyVotersAbstain(cluster),
+            new RestartsStayClean(cluster, disks), new EmptyVotersAbstain(cluster), _backlogs,
         ];
         foreach (var oracle in oracles)
         {
@@ -72,7 +80,7 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
         }
         _world.Trace.AddStepWatcher(this);
         _world.Network.Hindered = Disturbances.OnHindered;
-        _connections = new ConnectionsStayOpen(cluster, Disturbances, _open);
+        _connections = new ConnectionsStayOpen(cluster, Disturbances, _backlogs, _open);
         _world.Network.Closing = _connections.OnClosing;
         _world.Network.Closing += (_, connection, _) => _errors.OnClosing(connection);
     }
@@ -81,7 +89,10 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
 
     public bool IsTimely => Disturbances.IsTimely;
 
-    private bool IsOn => !_world.Damage.IsAny;
+    private bool IsOn => !_world.Damage.IsInMetadata;
+
+    /// <summary>A damaged replica may never recover, which explains errors and delays elsewhere.</summary>
+    private bool IsIntact => !_world.Damage.IsAny;
 
     public void OnRequest(NodeId node, Exchange exchange, IRequest request)
     {
@@ -89,9 +100,12 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
         {
             var call = new ServedCall(_cluster.Machine(node.Value), sender, exchange, request, _world.Now);
             (exchange.Writer.Errors ??= []).Clear();
+            _world.Promises.Count(RequestsTakeTurns.PromiseId);
             RequestsTakeTurns.Check(_world, call, _open);
             _open.Add(call);
             Disturbances.OnRequest(call);
+            _backlogs.OnRequest(call);
+            LeadersTakeRecords.OnRequest(call);
             _voters.OnRequest(call);
             _quorum.OnRequest(call);
             _topics.OnRequest(call);
@@ -103,16 +117,20 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
     {
         if (IsOn && !exchange.IsAbandoned && _open.FindLast(one => one.Exchange == exchange) is { } call)
         {
-            _errors.OnResponse(call);
+            if (IsIntact)
+            {
+                _errors.OnResponse(call);
+                _responses.Look(call);
+                _deletions.OnResponse(call, response);
+                _throttles.OnResponse(call, response);
+                _reserves.OnResponse(call, response);
+            }
+            _records.OnResponse(call, response);
             _connections.OnResponse(call);
-            _responses.Look(call);
             _decisions.OnResponse(call, response);
             _voters.OnResponse(call, response);
             _quorum.OnResponse(call, response);
             _topics.OnResponse(call, response);
-            _deletions.OnResponse(call, response);
-            _throttles.OnResponse(call, response);
-            _reserves.OnResponse(call, response);
             DescriptionsAreTrue.Check(_world, call, response);
         }
     }
@@ -136,28 +154,34 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
         }
     }
 
-    public void OnMark(World world, NodeId node, string name)
-    {
-    }
+    public void OnMark(World world, NodeId node, string name) => Disturbances.OnMark(node, name);
 
     /// <summary>Checks the time limits between events, because a timer would change the run.</summary>
     public void OnStepDone(World world, NodeId node)
     {
-        if (world.Now < _lookAt || !IsOn)
+        if (world.Now < _lookAt)
         {
             return;
         }
         _lookAt = world.Now.PlusMs(LookEveryMs);
+        _time.Look();
+        if (!IsOn)
+        {
+            return;
+        }
         Disturbances.Look();
         _open.RemoveAll(static call => call.IsOver);
-        _open.ForEach(_responses.Look);
-        _settles.Look();
-        _failover.Look();
-        _leaders.Look();
+        if (IsIntact)
+        {
+            _open.ForEach(_responses.Look);
+            _settles.Look();
+            _failover.Look();
+            _leaders.Look();
+            _reserves.Look();
+        }
         _decisions.Look();
         _voters.Look();
         _quorum.Look();
         _topics.Look();
-        _reserves.Look();
     }
 }

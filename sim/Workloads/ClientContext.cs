@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
+using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Workloads;
@@ -55,4 +56,8 @@ internal sealed record ClientContext(
 
     /// <summary>Fails the run unless <paramref name="broken"/> is null.</summary>
     public void Check(BrokenPromise? broken) => Expected.Check(broken, Node);
+
+    /// <inheritdoc cref="PromiseTally.Judges(string, Excuse)"/>
+    public bool Judges(string promise, Excuse excuse = Excuse.None) =>
+        Expected.Promises.Judges(promise, excuse);
 }

@@ -15,9 +15,9 @@ internal sealed class CompactionLagOracle(ExpectedState expected) : IOracle
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is not LogCleaned cleaned
-            || expected.IsDamaged
             || expected.Find(cleaned.Partition.Topic) is not { Plan.IsCompacted: true } topic
-            || topic.Plan.Number("min.compaction.lag.ms") is not (> 0 and var lagMs))
+            || topic.Plan.Number("min.compaction.lag.ms") is not (> 0 and var lagMs)
+            || !world.Promises.Judges("P3", expected.ExcuseFor(topic.Name)))
         {
             return;
         }

@@ -159,6 +159,7 @@ internal sealed class ConsumerProgram : IConsumingClient
         {
             return;
         }
+        _client.Expected.Promises.Count("F6", _client.Expected.ExcuseForAll);
         if (poll.Error != ErrorCode.None)
         {
             await OnFetchError(partition, poll);
@@ -167,7 +168,7 @@ internal sealed class ConsumerProgram : IConsumingClient
 
         // Disk damage can change offsets unnoticed, because the batch CRC does not cover the base offset.
         // Kafka reads the high watermark before the records, which may therefore lie above it.
-        if (poll.Records.Count > 0 && _client.Expected is { IsDamaged: false, IsReal: false })
+        if (poll.Records.Count > 0 && IsIntact && !_client.Expected.IsReal)
         {
             CheckBound(partition, poll.Records[^1].Offset, poll.ReadableEnd);
         }
@@ -183,6 +184,8 @@ internal sealed class ConsumerProgram : IConsumingClient
     /// Checks promise F1: the fetched records are committed, and below the high watermark or last stable
     /// offset of the same response.
     /// </summary>
+    private bool IsIntact => _client.Expected.ExcuseFor(_topic.Name) == Excuse.None;
+
     private void CheckBound(TopicPartition partition, Offset last, Offset readableEnd)
     {
         _client.Expected.Inside?.OnRead(_client.LeaderOf(partition), partition, last);
@@ -222,7 +225,7 @@ internal sealed class ConsumerProgram : IConsumingClient
         _next[partition] = record.Offset.Value + 1;
 
         // After disk damage a log may have lost records, so gaps are allowed.
-        if (record.Offset.Value != expected && !_client.Expected.IsDamaged)
+        if (record.Offset.Value != expected && IsIntact)
         {
             var words = $"offsets are not consecutive: read {record.Offset}, expected {expected}";
             _client.Check(new BrokenPromise("F3", words));
@@ -236,7 +239,7 @@ internal sealed class ConsumerProgram : IConsumingClient
         }
         _topic.Times[partition].Add(record.Offset.Value, record.TimestampMs);
         operation.OnPolled(_topic.Histories[partition], record.Offset.Value, identity);
-        _client.Check(_client.Expected.IsDamaged
+        _client.Check(!IsIntact
             ? _topic.CheckContent(partition, record.Offset.Value, identity)
             : _topic.Partitions[partition].OnRead(record.Offset.Value, identity));
     }

@@ -127,6 +127,15 @@ public sealed class ExpectedState
 
     internal Instant Now => _world.Now;
 
+    internal PromiseTally Promises => _world.Promises;
+
+    /// <summary>For a promise about several topics, or about the recovery of the cluster.</summary>
+    internal Excuse ExcuseForAll => Excuse.Damage.If(IsDamaged);
+
+    /// <summary>The damage to a real cluster is not known by log, so it excuses each topic.</summary>
+    internal Excuse ExcuseFor(string topic) =>
+        _world.Damage.IsAny ? _world.Damage.ExcuseForTopic(topic) : ExcuseForAll;
+
     internal ExpectedTopic Topic(string name) => _topics[name];
 
     /// <summary>
@@ -158,7 +167,8 @@ public sealed class ExpectedState
         if (!_groups.TryGetValue(id, out var group))
         {
             group = new GroupHistory(
-                id, topic, _topics[topic].Plan.Partitions, IsReal || _plan.IsSynced(GroupCoordinator.Topic));
+                id, topic, _topics[topic].Plan.Partitions,
+                IsReal || _plan.IsStrict || _plan.IsSynced(GroupCoordinator.Topic));
             _groups.Add(id, group);
         }
         return group;
@@ -274,6 +284,14 @@ public sealed class ExpectedState
     /// <summary>Checks the complete client history, after all topics were read back.</summary>
     internal void Judge()
     {
+        if (AcknowledgedCount > 0)
+        {
+            Promises.Count(ClientPromiseRows.OfAllHistories.AsSpan(), ExcuseForAll);
+        }
+        if (Transactions.All.Count > 0)
+        {
+            Promises.Count(ClientPromiseRows.OfTransactions.AsSpan(), ExcuseForAll);
+        }
         if (IsDamaged)
         {
             return;
@@ -285,6 +303,7 @@ public sealed class ExpectedState
         Check(HistoryJudge.Judge(History).Broken is [var first, ..] ? first : null, NodeId.None);
         foreach (var transformation in Transformations.Values)
         {
+            Promises.Count("G10");
             Check(transformation.Judge(this), NodeId.None);
         }
     }

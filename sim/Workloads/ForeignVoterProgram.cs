@@ -72,7 +72,8 @@ internal sealed class ForeignVoterProgram(
     private async EngineTask Ask(BrokerConnection connection, VoteRequest request)
     {
         var outcome = await connection.Send<VoteResponse>(request, new RequestOptions(TimeoutMs));
-        if (outcome.TryResponse(out var response) && !client.Expected.IsDamaged)
+        if (outcome.TryResponse(out var response)
+            && client.Judges("K13", client.Expected.ExcuseFor(MetadataQuorum.Topic)))
         {
             client.Shard.Trace.Mark("stranger-refused");
             if (response.ErrorCode == ErrorCode.None

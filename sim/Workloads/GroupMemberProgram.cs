@@ -3,6 +3,7 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
+using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 using Testbed.Wire;
 
@@ -73,6 +74,7 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
 
             // Disk damage may erase the group's records, and its generation numbers then repeat.
             client.Check(client.Expected.IsDamaged ? null : broken);
+            client.Expected.Promises.Count("G11", ExcuseForLoss);
             client.Shard.Trace.Mark("client.partition-assigned");
         }
     }
@@ -89,11 +91,13 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
     public async EngineTask OnLost(IReadOnlyList<TopicPartition> partitions)
     {
         client.Shard.Trace.Mark("client.partition-lost");
-        var keepsLimits = plan.SlowOneIn == 0 && client.Expected.IsUndisturbed(plan.Group);
-        client.Check(keepsLimits
+        client.Check(ExcuseForLoss == Excuse.None
             ? new BrokenPromise("G11", $"a member of group {plan.Group} lost {partitions[0]} without a fault")
             : null);
     }
+
+    private Excuse ExcuseForLoss => Excuse.Provoked.If(plan.SlowOneIn > 0)
+        .Or(Excuse.Fault.If(!client.Expected.IsUndisturbed(plan.Group)));
 
     private GroupOptions Membership() => new()
     {

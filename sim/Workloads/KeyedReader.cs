@@ -25,7 +25,10 @@ internal sealed class KeyedReader(ClientContext client, ExpectedTopic topic)
         {
             Take(await consumer.Poll(PollMs));
         }
-        client.Check(client.Expected.IsDamaged ? null : topic.Latest.OnComplete());
+        if (client.Expected.Promises.Judges(["P1", "compacted-value"], client.Expected.ExcuseForAll))
+        {
+            client.Check(topic.Latest.OnComplete());
+        }
         client.Expected.Done.Add(client.Node.Value);
     }
 

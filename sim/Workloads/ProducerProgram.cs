@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
+using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
@@ -35,6 +36,8 @@ internal sealed class ProducerProgram : IProduceListener
         _random = client.Shard.Random("workload");
         _producer = new Producer(client.Cluster, plan.Options());
     }
+
+    private bool IsIntact => _client.Expected.ExcuseFor(_topic.Name) == Excuse.None;
 
     public async EngineTask Run()
     {
@@ -100,9 +103,10 @@ internal sealed class ProducerProgram : IProduceListener
                 _client.LeaderOf(partition), partition, new Offset(target));
             sent.Operation.OnStored(sent.Record, target);
             _topic.Times[sent.Partition].Add(target, sent.TimestampMs);
-            _client.Check(_client.Expected.IsDamaged ? null : history.OnAcknowledged(target, sent.Record));
+            _client.Check(IsIntact ? history.OnAcknowledged(target, sent.Record) : null);
+            _client.Expected.Promises.Count("refused", _client.Expected.ExcuseForAll);
         }
-        else if (!_client.Expected.IsDamaged)
+        else if (IsIntact)
         {
             var words = $"a retried batch must get its original offset: {sent.Record} got none";
             _client.Check(new BrokenPromise("T1", words));
@@ -119,7 +123,7 @@ internal sealed class ProducerProgram : IProduceListener
     {
         sent.Operation.OnEnded(Outcome.Unknown, _client.Expected.Now);
         if (result.Error == ErrorCode.OutOfOrderSequenceNumber && !_hasGivenUp
-            && _client.Expected is { IsDamaged: false, IsReal: false })
+            && IsIntact && !_client.Expected.IsReal)
         {
             var words = $"the broker did not recognize a retried batch: {sent.Record} is out of order";
             _client.Check(new BrokenPromise("T1", words));

@@ -17,10 +17,6 @@ internal sealed class RetentionOracle(ExpectedState expected) : IOracle
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
-        if (expected.IsDamaged)
-        {
-            return;
-        }
         switch (happened)
         {
             case SegmentsDeleted deleted when UncompactedTopicOf(deleted.Partition) is { } topic:
@@ -39,7 +35,10 @@ internal sealed class RetentionOracle(ExpectedState expected) : IOracle
     }
 
     private ExpectedTopic? UncompactedTopicOf(TopicPartition partition) =>
-        expected.Find(partition.Topic) is { Histories.Count: > 0 } topic ? topic : null;
+        expected.Find(partition.Topic) is { Histories.Count: > 0 } topic
+        && expected.ExcuseFor(topic.Name) == Excuse.None
+            ? topic
+            : null;
 
     private void OnDeleted(World world, NodeId node, ExpectedTopic topic, in SegmentsDeleted deleted)
     {

@@ -85,7 +85,8 @@ internal sealed class StaleFetches(ClientContext client, string topic)
 
     private void Judge(FetchResponse? response, string asked)
     {
-        if (client.Expected.IsDamaged || response is null || response.ErrorCode != ErrorCode.None)
+        if (response is not { ErrorCode: ErrorCode.None }
+            || !client.Judges("F4", client.Expected.ExcuseFor(topic)))
         {
             return;
         }

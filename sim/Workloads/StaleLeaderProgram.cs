@@ -3,6 +3,7 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
+using Testbed.Node.Quorum;
 using Testbed.Sim.Plans;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -85,7 +86,7 @@ internal sealed class StaleLeaderProgram(
         var outcome = await controller.Send<EnvelopeResponse>(envelope, new RequestOptions(TimeoutMs));
         if (outcome.TryResponse(out var response)
             && response.ErrorCode == ErrorCode.None
-            && !client.Expected.IsDamaged)
+            && client.Judges("I7", client.Expected.ExcuseFor(MetadataQuorum.Topic)))
         {
             var reader = new WireReader(response.ResponseData.GetValueOrDefault());
             ResponseFrame.ReadHeader(ref reader, ApiKey.AlterPartition, version);

@@ -57,7 +57,7 @@ internal sealed class TimeLookups(ClientContext client, ExpectedTopic topic)
         var deletedBelow = topic.DeletedBelow.GetValueOrDefault(index);
         var response = await _admin.ListOffset(
             topic.Partition(index), timestampMs, IsolationLevel.ReadUncommitted, TimeoutMs);
-        if (response.Error != ErrorCode.None || client.Expected.IsDamaged)
+        if (response.Error != ErrorCode.None || !client.Judges("F8", client.Expected.ExcuseFor(topic.Name)))
         {
             return null;
         }

@@ -39,7 +39,8 @@ internal sealed class TombstonesStay(ExpectedState expected) : IOracle
                 // An interrupted compaction may have come further than the next one will.
                 Of(log.Partition, node).OnCleaned(log.EndOffset, time);
                 break;
-            case TombstoneRemoved tombstone when IsCompacted(tombstone.Partition) && !expected.IsDamaged:
+            case TombstoneRemoved tombstone when IsCompacted(tombstone.Partition)
+                && world.Promises.Judges("P4", expected.ExcuseFor(tombstone.Partition.Topic)):
                 Check(world, world.Node(node), tombstone);
                 break;
             default:

@@ -1,6 +1,7 @@
 using System;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
+using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Workloads;
@@ -91,6 +92,7 @@ internal sealed class TopicLifecycleProgram(ClientContext client, TopicPlan topi
     private async EngineTask<Uuid?> Find(Predicate<Uuid?> isRight, string promise)
     {
         var found = await client.Topics.FindId(topic.Name);
+        client.Expected.Promises.Count("deleted-topic", Excuse.Change.If(!client.Expected.IsSingleNode));
         while (!isRight(found))
         {
             if (client.Expected.IsSingleNode)

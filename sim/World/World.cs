@@ -78,6 +78,8 @@ public sealed class World
     /// <summary>Records which disks are damaged, so that oracles can relax their checks.</summary>
     public DamageLedger Damage { get; } = new();
 
+    internal PromiseTally Promises { get; } = new();
+
     /// <summary>The ids of promises that a test breaks on purpose. They do not fail the run.</summary>
     public SortedSet<string> Waived { get; } = new(StringComparer.Ordinal);
 
@@ -274,7 +276,8 @@ public sealed class World
                 next.Work.Run(next.Token);
             }
         }
-        catch (InvariantException error) when (Damage.IsAny && error.Message == Follower.LeaderLostRecords)
+        catch (InvariantException error)
+            when (Damage.IsInMetadata && error.Message == Follower.LeaderLostRecords)
         {
             // Damaged voters can lose committed metadata. A node that notices it must stop.
             Crash(next.Shard!.Id.Node, CrashKind.Process);

@@ -139,6 +139,7 @@ public sealed class RequestServer : IDeadlineSink<long>
         }
         if (delayMs > 0)
         {
+            _shard.Trace.Mark("connection-delayed");
             connection.Mute(delayMs);
         }
         if (_idleMaxMs >= 0)

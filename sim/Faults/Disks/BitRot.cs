@@ -22,7 +22,9 @@ public sealed record BitRot(int Node, string Disk, string Suffix, int PlaceMilli
     internal override void Begin(FaultInjector scene)
     {
         var disk = scene.DiskOf(Node, Disk);
-        scene.Damage(disk, DamageKind.OneBit);
-        disk.FlipBit(Suffix, PlaceMillionth);
+        if (disk.FlipBit(Suffix, PlaceMillionth) is { } path)
+        {
+            scene.Damage(disk, DamageKind.OneBit, path);
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using Testbed.Sim.Oracles;
 
 namespace Testbed.Sim.Faults;
 
@@ -23,7 +24,6 @@ public sealed record MisdirectedWrite(int Node, string Disk, int PlaceMillionth)
     {
         var hasHappened = false;
         var disk = scene.DiskOf(Node, Disk);
-        scene.Damage(disk);
         scene.Trouble(this, Node, Disk, long.MaxValue, new DiskTrouble((in DiskRequest request) =>
         {
             var isIt = !hasHappened && request.Kind == DiskRequestKind.Write && request.Offset > 0
@@ -31,7 +31,7 @@ public sealed record MisdirectedWrite(int Node, string Disk, int PlaceMillionth)
             if (isIt)
             {
                 hasHappened = true;
-                scene.Damage(disk);    // also covers data written since the fault began
+                scene.Damage(disk, DamageKind.Anything, request.Path);
             }
             return isIt ? new DiskFault(LandsAtMillionth: PlaceMillionth) : DiskFault.None;
         }));

@@ -87,7 +87,7 @@ internal sealed record SpoiledFiles(int Node, string Suffix, FileHarm Harm, long
             {
                 if (!IsHarmless)
                 {
-                    scene.Damage(disk, Harm == FileHarm.Flip ? DamageKind.OneBit : DamageKind.Anything);
+                    scene.Damage(disk, Harm == FileHarm.Flip ? DamageKind.OneBit : DamageKind.Anything, path);
                 }
                 disk.Tamper(path, Spoiled(disk, path, random));
             }

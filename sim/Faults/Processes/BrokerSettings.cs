@@ -13,6 +13,7 @@ namespace Testbed.Sim.Plans;
 internal static class BrokerSettings
 {
     public const int OffsetsPartitionsMax = 3;
+    public const string Durability = "log.durability";
 
     public static ImmutableSortedDictionary<string, string> Draw(Prng random)
     {
@@ -36,7 +37,7 @@ internal static class BrokerSettings
         settings.Add("group.consumer.min.heartbeat.interval.ms", "100");
         settings.Add("group.consumer.min.session.timeout.ms", "1000");
         settings.Add("group.min.session.timeout.ms", "1000");
-        settings.Add("log.durability", "fsync");    // for __consumer_offsets; other topics set their own
+        settings.Add(Durability, "fsync");    // for __consumer_offsets; other topics set their own
         // Clocks are wrong on purpose, so brokers must not reject records for their timestamps.
         settings.Add("log.message.timestamp.after.max.ms", Text(long.MaxValue));
         return settings.ToImmutable();

@@ -19,7 +19,10 @@ public sealed record SettingsChange(
     internal override IReadOnlyList<int> Nodes => [Node];
 
     internal static Fault Draw(FaultDraw draw) => new SettingsChange(
-        draw.Broker(), BrokerSettings.Draw(draw.Random), draw.Random.Between(200, 1_500), draw.LastingMs());
+        draw.Broker(),
+        BrokerSettings.Draw(draw.Random).Remove(BrokerSettings.Durability),
+        draw.Random.Between(200, 1_500),
+        draw.LastingMs());
 
     internal override void Begin(FaultInjector scene)
     {

@@ -99,6 +99,7 @@ internal sealed class AuditedReplica(
     /// <summary>Fails the run unless the problem is null.</summary>
     public void Check(string promise, string? problem)
     {
+        world.Promises.Count(promise);
         if (problem is not null)
         {
             world.Fail(new BrokenPromise(promise, $"{partition.Name}: {problem}"), machine.Id);

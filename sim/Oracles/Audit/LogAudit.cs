@@ -55,7 +55,7 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
 
     /// <summary>Returns null unless the node runs with a usable replica, and no disk is damaged.</summary>
     public AuditedReplica? Find(NodeId node, TopicPartition partition) =>
-        !world.Damage.IsAny && _nodes.GetValueOrDefault(node.Value)?.Find(partition) is { IsInUse: true } it
+        IsIntact(partition) && _nodes.GetValueOrDefault(node.Value)?.Find(partition) is { IsInUse: true } it
             ? it
             : null;
 
@@ -84,6 +84,7 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
                 }
                 break;
             case LogOpened log:
+                _repairs.OnOpened(node);
                 OnRebuilt(node, log.Partition, log.EndOffset);
                 break;
             case PartitionOpened opened:
@@ -140,7 +141,7 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
 
     public void OnStepDone(World world, NodeId node)
     {
-        if (world.Now >= _nextLook && !world.Damage.IsAny)
+        if (world.Now >= _nextLook)
         {
             _nextLook = world.Now.PlusMs(LookMs);
             Look(isAudit: ++_looks % LooksPerAudit == 0);
@@ -170,7 +171,7 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
     public void OnRest()
     {
         var replicas = _nodes.Values.SelectMany(static node => node.Replicas)
-            .Where(replica => !world.Damage.IsAny && TryAudit(replica)).ToList();
+            .Where(replica => IsIntact(replica.Partition.Name) && TryAudit(replica)).ToList();
         foreach (var replica in replicas.Where(replica => _compacted.Contains(replica.Partition.Name)))
         {
             foreach (var other in PeersOf(replica).Where(other => replicas.Contains(other)
@@ -187,13 +188,25 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
     {
         foreach (var node in _nodes.Values.Where(static node => node.IsServing))
         {
-            node.Progress.Look(node, LookMs);
+            if (world.Damage.IsAny)
+            {
+                world.Promises.Count(WorkGetsDone.PromiseId, Excuse.Damage);
+            }
+            else
+            {
+                node.Progress.Look(node, LookMs);
+            }
             foreach (var replica in node.Replicas)
             {
                 replica.NotCleaningAt = replica.Log.Compaction.IsRunning ? replica.NotCleaningAt : world.Now;
-                if (isAudit)
+                if (isAudit && IsIntact(replica.Partition.Name))
                 {
                     TryAudit(replica);
+                }
+                else if (isAudit)
+                {
+                    world.Promises.Count(
+                        [IndexesAreOfLog.PromiseId, ProducersAreOfLog.PromiseId], Excuse.Damage);
                 }
             }
         }
@@ -255,6 +268,8 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
             .Select(id => Find(new NodeId(id), replica.Partition.Name)).OfType<AuditedReplica>()
             .Where(peer => peer.Partition.TopicId == replica.Partition.TopicId),
     ];
+
+    private bool IsIntact(TopicPartition partition) => world.Damage.ExcuseFor(partition) == Excuse.None;
 
     private ReplicaPast PastOf(NodeId node, TopicPartition partition) =>
         _pasts.GetValueOrDefault((node, partition)) ?? (_pasts[(node, partition)] = new ReplicaPast());

@@ -20,6 +20,9 @@ internal sealed class RepairsHaveCauses(World world)
     /// <summary>A crash may bring back deleted records whose leader epochs were already dropped.</summary>
     public void OnStartMoved(NodeId node) => _deleting.Add(node);
 
+    /// <summary>Most repairs would happen when a log is opened.</summary>
+    public void OnOpened(NodeId node) => world.Promises.Count(PromiseId, ExcuseOf(node));
+
     public void OnDiskDone(SimDisk disk, in DiskRequest request, IoStatus status)
     {
         if (request.Kind == DiskRequestKind.Open && status == IoStatus.NotFound
@@ -48,10 +51,13 @@ internal sealed class RepairsHaveCauses(World world)
                 && world.Node(node).Incarnation == 1,
             _ => false,
         };
-        if (needsFault && !world.Damage.IsAny
-            && !world.Node(node).Disks.Any(static disk => disk.IsTampered || disk.HasRefused))
+        if (needsFault && ExcuseOf(node) == Excuse.None)
         {
             world.Fail(new BrokenPromise(PromiseId, $"no fault explains {name}"), node);
         }
     }
+
+    /// <summary>A follower also copies what damage has done to the log of its leader.</summary>
+    private Excuse ExcuseOf(NodeId node) => world.Damage.ExcuseForAll
+        .Or(Excuse.Fault.If(world.Node(node).Disks.Any(static disk => disk.IsTampered || disk.HasRefused)));
 }

@@ -8,6 +8,17 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 internal static class ClientPromiseRows
 {
+    /// <summary>The rules that the final check applies to each history with records.</summary>
+    public static ImmutableArray<string> OfAllHistories { get; } =
+    [
+        "lost-write", "duplicate", "inconsistent-offsets", "aborted-read", "unsent-read", "order",
+        "sent-twice", "unseen", "poll-skip", "int-poll-skip", "nonmonotonic-poll", "int-nonmonotonic-poll",
+        "nonmonotonic-send", "int-nonmonotonic-send",
+    ];
+
+    /// <summary>The further rules for a history with transactions.</summary>
+    public static ImmutableArray<string> OfTransactions { get; } = ["precommitted-read", "cycle"];
+
     public static ImmutableArray<PromiseRow> Rows { get; } =
     [
         PromiseRow.Clients(

@@ -34,7 +34,7 @@ internal static class FetchPromiseRows
         PromiseRow.Oracle(
             "F7",
             "Followers serve consumers a prefix of the committed records.",
-            "PartitionSteps"),
+            "PartitionSteps") with { ReportedAs = "I12" },
         PromiseRow.Oracle(
             "F8",
             "Lookups by timestamp match a full scan, and the latest offset covers only committed records.",

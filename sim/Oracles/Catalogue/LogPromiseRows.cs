@@ -34,7 +34,10 @@ internal static class LogPromiseRows
             "L9",
             "A write's buffer does not change until the write completes.",
             "WriteOperation"),
-        PromiseRow.Oracle("L10", "An in-sync replica never truncates committed records.", "PartitionSteps"),
+        PromiseRow.Oracle(
+            "L10",
+            "An in-sync replica never truncates committed records.",
+            "PartitionSteps") with { ReportedAs = "I2" },
         PromiseRow.Oracle(
             "P1",
             "The newest record of each key survives compaction as it was sent.",
@@ -82,7 +85,7 @@ internal static class LogPromiseRows
         PromiseRow.Oracle(
             "R4",
             "A prefix of the metadata log is deleted only if a snapshot covers it.",
-            "SnapshotBeforeLog"),
+            "SnapshotBeforeLog") with { ReportedAs = "K9" },
         PromiseRow.Oracle(
             "S1",
             "Acknowledged records are stored as durably as their topic requires, and survive crashes.",

@@ -1,4 +1,6 @@
+using System.Collections.Generic;
 using System.Collections.Immutable;
+using System.Linq;
 
 namespace Testbed.Sim.Oracles;
 
@@ -16,6 +18,12 @@ public static class PromiseCatalogue
         .. QuorumPromiseRows.Rows, .. GroupPromiseRows.Rows, .. AccessPromiseRows.Rows,
         .. RunPromiseRows.Rows, .. ClientPromiseRows.Rows,
     ];
+
+    /// <summary>The promises that a run can break under their own ids, and that it counts.</summary>
+    internal static IEnumerable<string> Reported => Rows
+        .Where(static row => row is { Watch: WatchKind.Oracle, ReportedAs: null }
+            or { Watch: WatchKind.Clients, By: "clients' histories" })
+        .Select(static row => row.Id);
 
     /// <summary>Null when no promise has this id.</summary>
     public static PromiseRow? Find(string id)
@@ -40,6 +48,9 @@ public static class PromiseCatalogue
 /// <param name="By">Comma-separated names of the checking types or rules, or the missing feature.</param>
 public sealed record PromiseRow(string Id, string Promise, WatchKind Watch, string By)
 {
+    /// <summary>The wider promise whose check covers this one, and whose id a violation has.</summary>
+    internal string? ReportedAs { get; init; }
+
     internal static PromiseRow Oracle(string id, string promise, string types) =>
         new(id, promise, WatchKind.Oracle, types);
 

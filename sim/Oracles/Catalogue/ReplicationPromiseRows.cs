@@ -92,8 +92,11 @@ internal static class ReplicationPromiseRows
         PromiseRow.Oracle(
             "C7",
             "A broker's metadata matches the committed log up to the broker's offset.",
-            "MetadataImages"),
-        PromiseRow.Oracle("C8", "A replaced controller makes no visible changes.", "QuorumSteps"),
+            "MetadataImages") with { ReportedAs = "K7" },
+        PromiseRow.Oracle(
+            "C8",
+            "A replaced controller makes no visible changes.",
+            "QuorumSteps") with { ReportedAs = "K4" },
         PromiseRow.Oracle(
             "C9",
             "A broker is unfenced only after it has applied its own registration.",
@@ -114,7 +117,7 @@ internal static class ReplicationPromiseRows
         PromiseRow.Oracle("V3", "After the last fault, every replica catches up.", "PlanRun"),
         PromiseRow.Oracle("V4", "A quiet cluster ends each passing state within seconds.", "ClusterSettles"),
         PromiseRow.Oracle("V5", "The end of a process is noticed without a timeout.", "FailoverIsFast"),
-        PromiseRow.Oracle("E1", "Each error response has a cause.", "ErrorsHaveCauses"),
+        PromiseRow.Oracle("E1", "Each error response has a cause.", "ErrorsHaveCauses, LeadersTakeRecords"),
         PromiseRow.Oracle(
             "E2", "Each closed connection and each timeout has a cause.", "ConnectionsStayOpen"),
         PromiseRow.Oracle("E3", "A request waits no longer than its condition needs.", "ResponsesArePrompt"),

@@ -29,7 +29,7 @@ internal sealed class CoordinatorModels(
     private readonly StreamsCoordinatorModel _streams = new(shard, streamsIds);
     private readonly TransactionCoordinatorModel _transactions = new(shard, transactionalIds);
 
-    /// <summary>Does nothing unless the plan has careless clients.</summary>
+    /// <summary>Does nothing unless the plan is strict or has careless clients.</summary>
     public static void AddTo(World world, Plan plan)
     {
         var careless = plan.Clients.OfType<CarelessPlan>().ToList();
@@ -41,8 +41,9 @@ internal sealed class CoordinatorModels(
             .Union(plan.Clients.OfType<TransactionalPlan>().Select(static one => one.TransactionalId))
             .ToList();
         var streams = careless.OfType<StreamsMemberPlan>().Select(static it => it.Group).Distinct().ToList();
+        var isWatched = careless.Count > 0 || (plan.IsStrict && groups.Count + ids.Count > 0);
         world.Trace.NewCoordinatorWatcher =
-            careless.Count > 0 ? shard => new CoordinatorModels(shard, groups, ids, streams) : null;
+            isWatched ? shard => new CoordinatorModels(shard, groups, ids, streams) : null;
     }
 
     public void OnRequest(Exchange exchange, IRequest request)

@@ -92,6 +92,10 @@ public sealed class LogInspection : IOracle, IDiskWatcher
         var isCompacted = _compacted.Contains(partition.ToString());
         var reading = new LogReading(
             partition, Of(node, partition), isCompacted, world.Options.MayExpireProducers);
+        world.Promises.Count(StoredIsSound.PromiseId);
+        world.Promises.Count(
+            isCompacted ? SurvivorsKeepPlaces.PromiseId : SequencesHaveNoGap.PromiseId,
+            Excuse.Setting.If(!isCompacted && world.Options.MayExpireProducers));
         foreach (var (file, found) in directory.Live)
         {
             if (SegmentNames.Read(file, SegmentNames.Suffix) is { } first

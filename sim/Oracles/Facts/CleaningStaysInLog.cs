@@ -10,6 +10,8 @@ internal sealed class CleaningStaysInLog : ILogPromise
 
     public string Id => PromiseId;
 
+    public bool Concerns(ITraceEvent happened) => happened is LogCleaned;
+
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is LogCleaned cleaned && cleaned.CleanedEnd > log.WrittenEnd
             ? $"compaction passed the written end: it reached {cleaned.CleanedEnd}, "

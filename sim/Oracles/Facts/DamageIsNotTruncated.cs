@@ -57,6 +57,7 @@ internal sealed class DamageIsNotTruncated(
             || node.Disks.Any(world.Damage.Forgets)
             || lost <= world.Damage.BitsRotten(location.Disk)
             || (world.Damage.BitsRotten(location.Disk) > 1 && HasCopy(location, opened));
+        world.Promises.Count(PromiseId, Excuse.Damage.If(isExcused && lost > 0));
         if (!isExcused)
         {
             var words = $"{opened.Partition}: recovery truncated synced batches: the log ends at "

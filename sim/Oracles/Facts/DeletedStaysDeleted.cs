@@ -13,6 +13,8 @@ internal sealed class DeletedStaysDeleted : ILogPromise
 
     public string Id => PromiseId;
 
+    public bool Concerns(ITraceEvent happened) => happened is LogOpened or SegmentsDeleted;
+
     public string? Judge(LogLedger log, ITraceEvent happened) => happened switch
     {
         // A power cut may lose all remaining unsynced records, so the log may end below its old start.

@@ -10,6 +10,8 @@ internal sealed class DeletionStaysInLog : ILogPromise
 
     public string Id => PromiseId;
 
+    public bool Concerns(ITraceEvent happened) => happened is SegmentsDeleted;
+
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is SegmentsDeleted deleted && deleted.StartOffset > log.WrittenEnd
             ? $"retention passed the written end: up to {deleted.StartOffset}, with {log.WrittenEnd} written"

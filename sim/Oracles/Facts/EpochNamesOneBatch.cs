@@ -18,6 +18,8 @@ internal sealed class EpochNamesOneBatch : ILogPromise
 
     public string Id => PromiseId;
 
+    public bool Concerns(ITraceEvent happened) => happened is BatchAppended;
+
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is BatchAppended batch
         && batch.BaseOffset >= log.Epochs.StartOf(batch.Epoch)

@@ -13,6 +13,8 @@ internal sealed class EpochsNeverGoBack : ILogPromise
 
     public string Id => PromiseId;
 
+    public bool Concerns(ITraceEvent happened) => happened is BatchAppended;
+
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is BatchAppended batch && batch.Epoch < log.Epoch
             ? $"the leader epoch decreased: {batch.Epoch} came after {log.Epoch}"

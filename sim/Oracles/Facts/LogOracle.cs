@@ -44,14 +44,16 @@ public sealed class LogOracle(LogIdentities identities) : IOracle
             // A damaged leader has a newer ledger than this follower.
             Of(node, partition).Epochs.IsCompacted |= EpochsOf(partition).IsCompacted;
         }
-        if (Check(node, happened) is { } broken)
+        if (Check(node, happened, world.Promises) is { } broken)
         {
             world.Fail(broken, node);
         }
     }
 
     /// <summary>Checks an event and then applies it. Returns the violation, or null.</summary>
-    public BrokenPromise? Check(NodeId node, ITraceEvent happened)
+    public BrokenPromise? Check(NodeId node, ITraceEvent happened) => Check(node, happened, tally: null);
+
+    private BrokenPromise? Check(NodeId node, ITraceEvent happened, PromiseTally? tally)
     {
         if (LogFacts.PartitionOf(happened) is not { } partition)
         {
@@ -62,7 +64,12 @@ public sealed class LogOracle(LogIdentities identities) : IOracle
         foreach (var promise in _promises)
         {
             var isForeign = promise is EpochNamesOneBatch && partition.Topic == MetadataQuorum.Topic;
-            if (broken is null && !isForeign && promise.Judge(log, happened) is { } words)
+            if (isForeign || !promise.Concerns(happened))
+            {
+                continue;
+            }
+            tally?.Count(promise.Id);
+            if (broken is null && promise.Judge(log, happened) is { } words)
             {
                 broken = new BrokenPromise(promise.Id, $"{partition}: {words}");
             }
@@ -122,6 +129,9 @@ internal interface ILogPromise
 {
     /// <summary>The id in <see cref="PromiseCatalogue"/>.</summary>
     string Id { get; }
+
+    /// <summary>Whether an event of this kind can break the promise.</summary>
+    bool Concerns(ITraceEvent happened);
 
     /// <summary>Describes the violation, or returns null. The caller adds the partition name.</summary>
     string? Judge(LogLedger log, ITraceEvent happened);

@@ -15,6 +15,8 @@ internal sealed class OffsetsHaveNoGap : ILogPromise
 
     public string Id => PromiseId;
 
+    public bool Concerns(ITraceEvent happened) => happened is BatchAppended;
+
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is BatchAppended batch
         && log.IsOpen

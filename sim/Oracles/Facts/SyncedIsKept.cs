@@ -10,6 +10,8 @@ internal sealed class SyncedIsKept : ILogPromise
 
     public string Id => PromiseId;
 
+    public bool Concerns(ITraceEvent happened) => happened is LogOpened;
+
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is LogOpened opened && opened.EndOffset < log.SyncedEnd
             ? $"synced records were lost in a restart: the log ends at {opened.EndOffset}, "

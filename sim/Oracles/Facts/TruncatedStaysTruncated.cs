@@ -13,6 +13,8 @@ internal sealed class TruncatedStaysTruncated : ILogPromise
 
     public string Id => PromiseId;
 
+    public bool Concerns(ITraceEvent happened) => happened is LogOpened;
+
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is LogOpened opened
         && log.IsOpen

@@ -12,6 +12,8 @@ internal sealed class WrittenNeverGoesBack : ILogPromise
 
     public string Id => PromiseId;
 
+    public bool Concerns(ITraceEvent happened) => happened is LogWritten;
+
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is LogWritten written && (written.EndOffset <= log.WrittenEnd || written.EndOffset > log.End)
             ? $"the written end offset is out of range: {written.EndOffset} after {log.WrittenEnd}, "

@@ -33,7 +33,8 @@ public sealed class BrokersTakePart
         // The maximum over all incarnations is safe, because an earlier incarnation cannot have applied a
         // later registration.
         _applied[node.Value] = Offset.Max(_applied.GetValueOrDefault(node.Value), image.AppliedEnd);
-        if (image.AppliedEnd <= Newest.AppliedEnd || world.Damage.IsAny)
+        if (image.AppliedEnd <= Newest.AppliedEnd
+            || !world.Promises.Judges(["C1", "C2", "C4", "C5"], world.Damage.ExcuseForMetadata))
         {
             return;
         }
@@ -53,7 +54,8 @@ public sealed class BrokersTakePart
             }
             // The broker epoch is the offset of the broker's registration record.
             var applied = _applied.GetValueOrDefault(broker.Id.Value);
-            if (before.IsFenced && !broker.IsFenced && applied.Value <= broker.Epoch)
+            if (before.IsFenced && !broker.IsFenced && world.Promises.Judges("C9")
+                && applied.Value <= broker.Epoch)
             {
                 Fail("C9", $"broker {broker.Id} is unfenced in epoch {broker.Epoch}, but applied metadata "
                     + $"up to {applied} only");

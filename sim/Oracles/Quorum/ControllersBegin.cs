@@ -26,8 +26,8 @@ public sealed class ControllersBegin : IOracle
             _starts.TryAdd(batch.Epoch.Value, batch.BaseOffset);
         }
         else if (happened is ControllerBegan began
-            && (!_starts.TryGetValue(began.Epoch.Value, out var start) || began.Applied <= start)
-            && !world.Damage.IsAny)
+            && world.Promises.Judges(PromiseId, world.Damage.ExcuseForMetadata)
+            && (!_starts.TryGetValue(began.Epoch.Value, out var start) || began.Applied <= start))
         {
             var words = $"the controller of epoch {began.Epoch} is active, but applied metadata up to "
                 + $"{began.Applied} only: its epoch begins at {start}";

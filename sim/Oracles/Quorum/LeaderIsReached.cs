@@ -51,7 +51,7 @@ public sealed class LeaderIsReached(IReadOnlyList<NodeId> voters) : IOracle
             default:
                 break;
         }
-        if (time.MsSince(_lookedAt) >= PauseMs && !world.Damage.IsAny)
+        if (time.MsSince(_lookedAt) >= PauseMs && !world.Damage.IsInMetadata)
         {
             _lookedAt = time;
             Look(world);
@@ -68,6 +68,10 @@ public sealed class LeaderIsReached(IReadOnlyList<NodeId> voters) : IOracle
                 .OrderDescending()
                 .ElementAt(own.Count / 2);
             reached = Later(Later(reached, since), world.Node(leader).PausedUntil);
+            if (own.Count > 1)
+            {
+                world.Promises.Count(PromiseId);
+            }
             if (world.Now > reached && world.Now.MsSince(reached) > LimitMs)
             {
                 var words = $"a majority has been silent since {reached}, and the leader still leads";

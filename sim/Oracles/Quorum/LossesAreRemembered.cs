@@ -67,7 +67,8 @@ public sealed class LossesAreRemembered : IOracle
         }
         foreach (var broker in image.Brokers.Where(broker => _registering.Remove(broker.IncarnationId)))
         {
-            if (broker.IsFenced && !world.Damage.IsAny && FirstTrusting(image, broker.Id.Value) is { } name)
+            if (broker.IsFenced && world.Promises.Judges(PromiseId, world.Damage.ExcuseForMetadata)
+                && FirstTrusting(image, broker.Id.Value) is { } name)
             {
                 var words = $"{name} keeps broker {broker.Id} in its ISR or ELR after an unclean restart";
                 world.Fail(new BrokenPromise(PromiseId, words), node);

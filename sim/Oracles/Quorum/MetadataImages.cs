@@ -25,7 +25,7 @@ public sealed class MetadataImages
         {
             _seen.Add(end.Value, (digest, node));
         }
-        else if (known.Digest != digest && !world.Damage.IsAny)
+        else if (world.Promises.Judges(PromiseId, world.Damage.ExcuseForMetadata) && known.Digest != digest)
         {
             var words = $"the metadata image at offset {end} differs from "
                 + $"the image of node {known.Node} at the same offset";

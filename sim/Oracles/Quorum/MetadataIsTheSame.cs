@@ -22,7 +22,7 @@ public sealed class MetadataIsTheSame : IOracle
     {
         if (happened is not BatchAppended batch
             || batch.Partition.Topic != MetadataQuorum.Topic
-            || world.Damage.IsAny)
+            || !world.Promises.Judges(PromiseId, world.Damage.ExcuseForMetadata))
         {
             return;
         }

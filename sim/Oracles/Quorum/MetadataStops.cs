@@ -25,6 +25,7 @@ public sealed class MetadataStops : IOracle
         }
         else if (happened is MetadataStopped)
         {
+            world.Promises.Count(PromiseId);
             _stopped.Add(node.Value);
         }
         else if (happened is ControllerBegan)

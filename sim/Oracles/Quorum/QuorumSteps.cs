@@ -37,11 +37,21 @@ public sealed class QuorumSteps(IEnumerable<NodeId> voters) : IOracle
             _isLeading = false;
         }
         // Skip the checks after disk damage, because synced votes and committed entries may be lost.
-        if (!world.Damage.IsAny && Tell(node, happened) is { } broken)
+        world.Promises.Count(PromisesOf(happened), world.Damage.ExcuseForMetadata);
+        if (!world.Damage.IsInMetadata && Tell(node, happened) is { } broken)
         {
             world.Fail(broken, node);
         }
     }
+
+    /// <summary>Returns the promises that the model judges at an event.</summary>
+    private static string[] PromisesOf(ITraceEvent happened) => happened switch
+    {
+        QuorumStateSaved => ["K1", "K3"],
+        QuorumCommitted => ["K4"],
+        LogTruncated { Partition.Topic: MetadataQuorum.Topic } => ["K6"],
+        _ => [],
+    };
 
     private void Mark(World world, NodeId node, in QuorumRoleChanged change)
     {

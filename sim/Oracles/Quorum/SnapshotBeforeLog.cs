@@ -28,7 +28,7 @@ public sealed class SnapshotBeforeLog : IDiskWatcher
             && status == IoStatus.Ok
             && request.Path.StartsWith($"{Directory}/", StringComparison.Ordinal)
             && request.Path.Contains(Segment, StringComparison.Ordinal)
-            && !world.Damage.Has(disk))
+            && world.Promises.Judges(PromiseId, world.Damage.ExcuseFor(disk)))
         {
             Check(world, disk);
         }

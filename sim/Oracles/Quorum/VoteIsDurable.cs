@@ -20,7 +20,8 @@ public sealed class VoteIsDurable : IOracle
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
-        if (happened is not QuorumStateSaved saved || world.Damage.IsAny)
+        if (happened is not QuorumStateSaved saved
+            || !world.Promises.Judges(PromiseId, world.Damage.ExcuseFor(world.Node(node))))
         {
             return;
         }

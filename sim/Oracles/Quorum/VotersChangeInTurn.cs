@@ -36,7 +36,7 @@ public sealed class VotersChangeInTurn(ReplicaLogs logs) : IOracle
                 _committed[node.Value] = committed.End;
                 Settle(node, committed.End);
                 break;
-            case VotersAppended change when !world.Damage.IsAny:
+            case VotersAppended change when world.Promises.Judges(PromiseId, world.Damage.ExcuseForMetadata):
                 if (Problem(node, change) is { } problem)
                 {
                     var words = $"the voters change to {change.Voters} at {change.At}, and {problem}";

@@ -29,7 +29,8 @@ public sealed class WholeDecisions : IOracle
 
     public void Check(World world, NodeId node, MetadataImage image)
     {
-        if (_ends.Count > 0 && !_ends.Contains(image.AppliedEnd.Value) && !world.Damage.IsAny)
+        if (_ends.Count > 0 && world.Promises.Judges(PromiseId, world.Damage.ExcuseForMetadata)
+            && !_ends.Contains(image.AppliedEnd.Value))
         {
             var words = $"the node has the metadata up to {image.AppliedEnd}, which is inside a batch";
             world.Fail(new BrokenPromise(PromiseId, words), node);

@@ -46,7 +46,8 @@ public sealed class EpochStateStays : IOracle
     private void Begin(
         World world, NodeId node, (int Node, TopicPartition Partition) key, LeaderEpoch epoch)
     {
-        if (_epochs.TryGetValue(key, out var known) && epoch <= known && !world.Damage.IsAny)
+        if (_epochs.TryGetValue(key, out var known)
+            && world.Promises.Judges(PromiseId, world.Damage.ExcuseForMetadata) && epoch <= known)
         {
             var words = $"{key.Partition} begins leader epoch {epoch} after it already began epoch {known}";
             world.Fail(new BrokenPromise(PromiseId, words), node);

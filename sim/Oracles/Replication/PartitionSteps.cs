@@ -51,6 +51,7 @@ internal sealed class PartitionSteps(LogIdentities identities) : IOracle
                         world.Trace.Fact(partition.Leader, new ReplicaReplaced(name));
                         known.Trace.OnRestarted(partition.Leader, Offset.Zero, Offset.Zero);
                     }
+                    CountDecision(world, name, known.Last, partition);
                     Judge(world, node, name, known.Trace.OnDecided(Of(partition, known.Last)));
                 }
             }
@@ -75,6 +76,7 @@ internal sealed class PartitionSteps(LogIdentities identities) : IOracle
             && _topics.TryGetValue((node.Value, partition), out var topic)
             && _traces.TryGetValue((topic, partition.Partition), out var known))
         {
+            CountStep(world, partition, happened, known.Last!);
             Judge(world, node, partition, Tell(known.Trace, node, happened));
         }
     }
@@ -149,9 +151,53 @@ internal sealed class PartitionSteps(LogIdentities identities) : IOracle
 
     private static void Judge(World world, NodeId node, TopicPartition partition, BrokenPromise? broken)
     {
-        if (broken is not null && !world.Damage.IsAny)
+        if (broken is not null && world.Damage.ExcuseFor(partition) == Excuse.None)
         {
             world.Fail(new BrokenPromise(broken.Id, $"{partition}: {broken.Words}"), node);
+        }
+    }
+
+    /// <summary>Counts the promises that the model judges when the controller changes a partition.</summary>
+    private static void CountDecision(
+        World world, TopicPartition name, PartitionImage? before, PartitionImage after)
+    {
+        var excuse = world.Damage.ExcuseFor(name);
+        world.Promises.Count("I9", excuse);
+        if (before is not null && after.Leader != before.Leader && after.Leader != NodeId.None)
+        {
+            world.Promises.Count("I13", excuse);
+        }
+        if (before is not null && after.Isr.Except(before.Isr).Any())
+        {
+            world.Promises.Count("I8", excuse);
+        }
+        if (before is not null && after.Replicas.Except(before.Replicas).Any())
+        {
+            world.Promises.Count("I14", excuse);
+        }
+    }
+
+    /// <summary>Counts the promises that the model judges at a step of a replica.</summary>
+    private static void CountStep(
+        World world, TopicPartition name, ITraceEvent happened, PartitionImage partition)
+    {
+        var excuse = world.Damage.ExcuseFor(name);
+        switch (happened)
+        {
+            case LeadershipBegan:
+                world.Promises.Count("I1", excuse);
+                break;
+            case HighWatermarkMoved { IsLeader: true } when partition.Replicas.Count > 1:
+                world.Promises.Count(["I2", "I3", "I4", "I5"], excuse);
+                break;
+            case HighWatermarkMoved { IsLeader: false }:
+                world.Promises.Count("I12", excuse);
+                break;
+            case AppendAcknowledged:
+                world.Promises.Count("I6", excuse);
+                break;
+            default:
+                break;
         }
     }
 }

@@ -44,12 +44,17 @@ internal sealed class ReplicasAreAlike(ReplicaLogs logs, Func<MetadataImage> new
     private void Check(World world, TopicImage topic, PartitionImage partition)
     {
         var name = new TopicPartition(topic.Name, partition.Index);
+        if (partition.Replicas.Count == 1 || logs.IsCompacted(name)
+            || !world.Promises.Judges(PromiseId, world.Damage.ExcuseForAll))
+        {
+            return;
+        }
         var start = Views(world, topic, partition).Max(static view => view?.Start) ?? Offset.Zero;
         var leader = logs.Of(partition.Leader, name).From(start).ToList();
         foreach (var replica in partition.Replicas.Select(static id => new NodeId(id)))
         {
             var other = logs.Of(replica, name).From(start).ToList();
-            if (!other.SequenceEqual(leader) && !logs.IsCompacted(name))
+            if (!other.SequenceEqual(leader))
             {
                 var words = $"{name}: replicas have different batches: node {replica} has {other.Count} from "
                     + $"{start} on, leader {partition.Leader} has {leader.Count}";

@@ -15,6 +15,7 @@ public sealed class AcknowledgedIsStored(StoredLogs logs)
     /// <summary>Call when a producer receives the acknowledgement for the record at this offset.</summary>
     public void Check(World world, NodeId broker, TopicPartition partition, Offset offset)
     {
+        world.Promises.Count(PromiseId, world.Damage.ExcuseFor(world.Node(broker)));
         if (logs.MissingAnywhere(world, broker, partition, offset) is { } problem)
         {
             var words = $"{partition}: acknowledged offset {offset} is not stored: {problem}";

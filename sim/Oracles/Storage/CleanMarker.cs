@@ -81,6 +81,7 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
         if (request.Kind == DiskRequestKind.Rename
             && status == IoStatus.Ok
             && request.Path == Draft
+            && world.Promises.Judges(PromiseId, world.Damage.ExcuseFor(disk))
             && Untruth(world.Node(disk.Node), disk) is { } problem)
         {
             Fail(world, disk, $"it was created {problem}");

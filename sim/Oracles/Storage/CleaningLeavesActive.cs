@@ -16,6 +16,7 @@ public sealed class CleaningLeavesActive : IOracle
         if (happened is LogCleaned cleaned
             && StoredLogLocation.Find(world.Node(node), cleaned.Partition) is { } location
             && SegmentNames.Last(location.Directory.Live) is { } newest
+            && world.Promises.Judges(PromiseId)
             && cleaned.CleanedEnd > newest)
         {
             var words = $"{cleaned.Partition}: compaction entered the active segment: it reached "

@@ -8,6 +8,10 @@ internal sealed class DamageFollowsMoves : IDiskWatcher
 {
     public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
     {
+        if (world.Damage.IsAny && request.Kind is DiskRequestKind.CreateDirectory or DiskRequestKind.Rename)
+        {
+            world.Damage.OnDirectoryAdded(disk);
+        }
         if (!world.Damage.IsAny || request.Kind != DiskRequestKind.Write)
         {
             return;

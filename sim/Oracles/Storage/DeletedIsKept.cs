@@ -18,7 +18,7 @@ internal sealed class DeletedIsKept
     public void Check(World world, NodeId broker, TopicPartition partition, Offset begin)
     {
         if (StoredLogLocation.Find(world.Node(broker), partition) is not { } location
-            || world.Damage.Has(location.Disk))
+            || !world.Promises.Judges(DeletedStaysDeleted.PromiseId, world.Damage.ExcuseFor(location.Disk)))
         {
             return;
         }

@@ -14,6 +14,7 @@ internal sealed class EndIsCommitted(StoredLogs logs)
     /// <summary>Call when a client receives <paramref name="end"/> as the latest offset.</summary>
     public void Check(World world, NodeId broker, TopicPartition partition, Offset end)
     {
+        world.Promises.Count(PromiseId, world.Damage.ExcuseFor(world.Node(broker)));
         if (end > Offset.Zero && logs.MissingAnywhere(world, broker, partition, end - 1) is { } problem)
         {
             var words = $"{partition}: the latest offset covers uncommitted records: a client was told "

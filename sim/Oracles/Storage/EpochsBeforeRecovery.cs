@@ -60,8 +60,8 @@ public sealed class EpochsBeforeRecovery : IOracle, IDiskWatcher
         {
             var log = Of(disk.Node, StoredLogLocation.PartitionOf(name));
             var epoch = log.Starts.FindLast(epoch => epoch.Start < point).Epoch;
-            if (point > log.Begin
-                && NewestSaved(disk, name) < epoch && !disk.IsTampered
+            if (point > log.Begin && world.Promises.Judges(PromiseId, Excuse.Damage.If(disk.IsTampered))
+                && NewestSaved(disk, name) < epoch
                 && StoredLogLocation.Find(world.Node(disk.Node), name)?.Disk == disk)
             {
                 var words = $"the recovery point of {name} is {point}, and epoch {epoch} of records below it "

@@ -80,6 +80,7 @@ public sealed class FailedDirectory : IOracle, IDiskWatcher
         {
             var postTicksMax = world.Options.PostDelayTicksMax + world.Options.LateTicksMax;
             var heard = world.After(postTicksMax * PostsMax);
+            world.Promises.Count(PromiseId);
             _heard.TryAdd((disk.Node.Value, disk.Name), heard);
             var isMove = request.Path.Contains(Move, StringComparison.Ordinal);
             if (request.Kind == DiskRequestKind.Sync && !isMove)

@@ -24,8 +24,8 @@ public sealed class LogShrinksAtItsEnds : IDiskWatcher
             || SegmentNames.Read(path[(path.LastIndexOf('/') + 1)..], SegmentNames.Suffix) is not { } gone
             || StoredLogLocation.PartitionOf(DiskTree.ParentOf(path)) is not { } partition
             || disk.Tree.FindDirectory(DiskTree.ParentOf(path)) is not { } directory
-            || world.Damage.Has(disk)
-            || directory.Live.Keys.Any(IsSwap))
+            || directory.Live.Keys.Any(IsSwap)
+            || !world.Promises.Judges(PromiseId, world.Damage.ExcuseFor(disk)))
         {
             return;
         }

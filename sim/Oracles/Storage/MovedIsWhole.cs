@@ -28,8 +28,8 @@ public sealed class MovedIsWhole : IDiskWatcher
         {
             if (moved is not null
                 && other.Tree.FindDirectory(name) is { } left
-                && !world.Damage.Has(disk)
-                && !world.Damage.Has(other)
+                && world.Promises.Judges(
+                    PromiseId, world.Damage.ExcuseFor(disk).Or(world.Damage.ExcuseFor(other)))
 
                 && (Missing(left, moved) ?? Undeleted(name, new(other, left), new(disk, moved)))
                     is { } problem)

@@ -23,6 +23,7 @@ public sealed class ReadIsCommitted(StoredLogs logs) : ISendWatcher
     /// </summary>
     public void Check(World world, NodeId broker, TopicPartition partition, Offset offset)
     {
+        world.Promises.Count(PromiseId, world.Damage.ExcuseFor(world.Node(broker)));
         if (logs.MissingAnywhere(world, broker, partition, offset) is { } problem)
         {
             Fail(world, broker, $"{partition}: a consumer has read {offset}, but {problem}");

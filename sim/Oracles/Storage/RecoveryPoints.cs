@@ -22,6 +22,7 @@ public sealed class RecoveryPoints : IDiskWatcher
             {
                 continue;    // the log is being deleted, and its entry is removed next
             }
+            world.Promises.Count(PromiseId);
             var walk = new LogWalk(world.Node(disk.Node), name, isDurable: true);
             if (point > Offset.Zero && !walk.Reaches(point - 1))
             {

@@ -43,6 +43,7 @@ public sealed class ReplacedWhole : IDiskWatcher
 
     private static void OnReplaced(World world, SimDisk disk, string path, FileNode file)
     {
+        world.Promises.Count(PromiseId, world.Damage.ExcuseFor(disk));
         if (!file.IsSynced && !file.IsSyncBroken)
         {
             Fail(world, disk, $"{path} was renamed before its content was synced");

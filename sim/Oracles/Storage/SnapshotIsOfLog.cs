@@ -34,7 +34,9 @@ internal sealed class SnapshotIsOfLog : IDiskWatcher
             && request.Path[..^Draft.Length] is var path
             && SegmentNames.Read(DiskTree.NameOf(path), Suffix) is { } end
             && !path.Contains("-future/", StringComparison.Ordinal)    // its segment may be copied later
-            && !world.Options.MayExpireProducers && !world.Damage.Has(disk)
+            && world.Promises.Judges(
+                PromiseId,
+                Excuse.Setting.If(world.Options.MayExpireProducers).Or(world.Damage.ExcuseFor(disk)))
             && Judge(disk, path, end) is { } problem)
         {
             var words = $"a producer snapshot does not match the log: {path} {problem}";

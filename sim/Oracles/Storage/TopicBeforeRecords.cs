@@ -39,7 +39,7 @@ public sealed class TopicBeforeRecords : IDiskWatcher
             || !(isOpen || _deferred.Remove((disk, directory)))
             || directory == MetadataQuorum.Directory
             || StoredLogLocation.PartitionOf(directory) is null
-            || world.Damage.Has(disk)
+            || !world.Promises.Judges(PromiseId, world.Damage.ExcuseFor(disk))
             || IsNamed(disk, directory))
         {
             return;

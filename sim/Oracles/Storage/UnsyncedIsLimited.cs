@@ -36,6 +36,7 @@ public sealed class UnsyncedIsLimited(Func<string, UnsyncedLimit> limitOf) : IOr
         switch (happened)
         {
             case LogWritten log when limitOf(log.Partition.Topic) is var limit && limit != UnsyncedLimit.None:
+                world.Promises.Count(PromiseId, world.Damage.ExcuseFor(world.Node(node)));
                 times.Add(log.Partition, log.EndOffset, limit.Ms);
                 CheckRecords(world, node, log, limit.Records);
                 break;

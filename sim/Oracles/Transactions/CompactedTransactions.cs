@@ -40,7 +40,8 @@ internal sealed class CompactedTransactions(TransactionSteps steps) : IOracle
 
     private void Check(World world, NodeId node, TopicPartition partition, Offset end, Offset cleanedEnd)
     {
-        if (world.Damage.IsAny || StoredLogLocation.Find(world.Node(node), partition) is not { } location
+        if (!world.Promises.Judges(["P5", "P8"], steps.ExcuseIn(world))
+            || StoredLogLocation.Find(world.Node(node), partition) is not { } location
             || LogInspection.HasSwap(location.Directory))    // some batches are then only in the .swap file
         {
             return;

@@ -28,7 +28,8 @@ internal sealed class LoadedStateIsLogged(TransactionSteps steps, ReplicaLogs re
             _ids.TryAdd(written.Partition, new SortedSet<string>(StringComparer.Ordinal));
             _ids[written.Partition].Add(written.Id);
         }
-        else if (happened is TransactionsLoaded loaded && !world.Damage.IsAny && !steps.IsSkipped)
+        else if (happened is TransactionsLoaded loaded && !steps.IsSkipped
+            && world.Promises.Judges(PromiseId, steps.ExcuseIn(world)))
         {
             Check(world, node, loaded);
         }

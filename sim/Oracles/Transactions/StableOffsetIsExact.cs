@@ -20,7 +20,7 @@ internal sealed class StableOffsetIsExact(TransactionSteps steps, ReplicaLogs re
     {
         if (steps.Partitions.TryGetValue(view.Partition, out var committed)
             && view.Role != "offline"
-            && !world.Damage.IsAny
+            && world.Promises.Judges(PromiseId, steps.ExcuseIn(world))
             && Judge(committed, replicas.Of(node, view.Partition), view) is { } problem)
         {
             var words = $"{view.Partition}: the last stable offset is {view.LastStable}, but {problem}";

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Models.Histories;
@@ -52,6 +53,11 @@ internal sealed class TransactionSteps(ReplicaLogs replicas) : IOracle
         _lastCommitted[partition] is var last
         && (last.EndOffset == Offset.Zero || log.Find(last.BaseOffset)?.Epoch == last.Epoch);
 
+    /// <summary>The model needs the coordinators' logs and each log that has transactions.</summary>
+    public Excuse ExcuseIn(World world) => Excuse.Damage.If(world.Damage.IsAny
+        && (world.Damage.ExcuseForTopic(StateTopic) != Excuse.None
+            || _partitions.Keys.Any(partition => world.Damage.ExcuseFor(partition) != Excuse.None)));
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (IsSkipped)
@@ -84,7 +90,7 @@ internal sealed class TransactionSteps(ReplicaLogs replicas) : IOracle
             case LogTruncated truncated:
                 _partitions.GetValueOrDefault(truncated.Partition)?.OnRebuilt(truncated.EndOffset);
                 break;
-            case HighWatermarkMoved { IsLeader: true } moved when !world.Damage.IsAny:
+            case HighWatermarkMoved { IsLeader: true } moved:
                 OnCommitted(world, node, moved);
                 break;
             default:
@@ -96,6 +102,11 @@ internal sealed class TransactionSteps(ReplicaLogs replicas) : IOracle
     {
         if (!_lastCommitted.TryGetValue(moved.Partition, out var last))
         {
+            return;
+        }
+        if (ExcuseIn(world) is not Excuse.None and var excuse)
+        {
+            world.Promises.Count(["T3", "T4", "T5", "T6", "T8"], excuse);
             return;
         }
         foreach (var batch in replicas.Of(node, moved.Partition).Between(last.EndOffset, moved.HighWatermark))
@@ -123,6 +134,7 @@ internal sealed class TransactionSteps(ReplicaLogs replicas) : IOracle
             {
                 _entries.Add(id, entry);
             }
+            world.Promises.Count("T8");
             if (_trace.OnState(id, entry is null ? null : ModelOf(entry)) is { } broken)
             {
                 return broken;
@@ -141,10 +153,12 @@ internal sealed class TransactionSteps(ReplicaLogs replicas) : IOracle
         var (producer, epoch) = (batch.Producer.ProducerId, batch.Producer.ProducerEpoch);
         if (marker is null)
         {
+            world.Promises.Count(["T3", "T4"]);
             committed.OnData(batch);
             return _trace.OnData(partition, producer, epoch, batch.BaseOffset);
         }
         var (isCommit, strayCount) = (marker.Value.Type == ControlRecordType.Commit, _trace.StrayMarkerCount);
+        world.Promises.Count(["T5", "T6"]);
         committed.OnMarker(batch, isCommit);
         var broken = _trace.OnMarker(partition, producer, epoch, isCommit, batch.BaseOffset);
         if (_trace.StrayMarkerCount > strayCount)

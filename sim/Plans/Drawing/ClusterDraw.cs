@@ -9,7 +9,7 @@ namespace Testbed.Sim.Plans;
 
 /// <summary>
 /// Generates the random machines of a plan, up to seven. With the defaults of <see cref="PlanDraw"/>, about
-/// 42% of the plans have a single node.
+/// 42% of the basic plans have a single node.
 /// </summary>
 internal static class ClusterDraw
 {
@@ -24,10 +24,10 @@ internal static class ClusterDraw
 
     private static ReadOnlySpan<string> DiskNames => new[] { "data", "data-2", "data-3" };
 
-    public static IReadOnlyList<NodePlan> Nodes(ulong seed, bool isReplicated)
+    public static IReadOnlyList<NodePlan> Nodes(ulong seed, bool isReplicated, int brokersMin = 1)
     {
         var disks = Disks(PlanDraw.Stream(seed, "disks", 1));
-        var nodes = Roles(PlanDraw.Stream(seed, "cluster"), isReplicated).Select((roles, index) =>
+        var nodes = Roles(PlanDraw.Stream(seed, "cluster"), isReplicated, brokersMin).Select((roles, index) =>
             Node(seed, index + 1) with { Roles = roles, Disks = disks });
         return [.. isReplicated && HasRacks(seed) ? nodes.Select(InRack) : nodes];
     }
@@ -45,13 +45,13 @@ internal static class ClusterDraw
     };
 
     /// <summary>Returns the roles of each node, in id order.</summary>
-    private static IEnumerable<ImmutableArray<string>> Roles(Prng random, bool isReplicated)
+    private static IEnumerable<ImmutableArray<string>> Roles(Prng random, bool isReplicated, int brokersMin)
     {
-        if (random.Chance(isReplicated ? 1 : 3, 4))
+        if (random.Chance(isReplicated ? 1 : 3, 4) && brokersMin == 1)
         {
             return [Both];
         }
-        var brokerCount = (int)random.Between(1, BrokersMax);
+        var brokerCount = (int)random.Between(brokersMin, BrokersMax);
         var controllerCount = random.Chance(1, 4) ? (int)random.Between(1, ControllersMax) : ControllersMax;
         var areApart = random.Chance(1, 3) && brokerCount + controllerCount <= Plan.NodesMax;
         return areApart

@@ -41,12 +41,24 @@ public static class PlanDraw
         int? replicasMax = null,
         OrderShare orders = OrderShare.Half,
         TransactionShare transactions = TransactionShare.Some,
-        SecurityShare security = SecurityShare.Some)
+        SecurityShare security = SecurityShare.Some) =>
+        Of(seed, mode, durationMs, replicasMax, orders, transactions, security, brokersMin: 1);
+
+    internal static Plan Of(
+        ulong seed,
+        SearchMode? mode,
+        long? durationMs,
+        int? replicasMax,
+        OrderShare orders,
+        TransactionShare transactions,
+        SecurityShare security,
+        int brokersMin)
     {
         var random = Stream(seed, "plan");
         var drawnMs = random.Between(ShortestMs, LongestMs);
-        var replicas = replicasMax ?? (Stream(seed, "replication").Chance(1, 3) ? 1 : ClusterDraw.BrokersMax);
-        var nodes = ClusterDraw.Nodes(seed, replicas > 1);
+        var hasOneCopy = Stream(seed, "replication").Chance(1, 3) && brokersMin == 1;
+        var replicas = replicasMax ?? (hasOneCopy ? 1 : ClusterDraw.BrokersMax);
+        var nodes = ClusterDraw.Nodes(seed, replicas > 1, brokersMin);
         replicas = Math.Min(replicas, nodes.Count(static node => node.IsBroker));
         var shape = new Plan
         {

@@ -127,6 +127,15 @@ internal static class ClusterFeatures
     }
 
     /// <summary>
+    /// Lets the workload go on after the faults, because what a fault leaves behind shows only in a quiet
+    /// cluster.
+    /// </summary>
+    public static Plan CalmEnd(Plan plan, Prng random) =>
+        plan is { Faults: [] } or { Promises: PromiseScope.Safety }
+            ? plan
+            : plan with { DurationMs = plan.DurationMs + random.Between(10_000, 16_000) };
+
+    /// <summary>
     /// Cuts off a controller for longer than the timeouts of the quorum and of most broker sessions.
     /// </summary>
     public static Plan LongOutage(Plan plan, Prng random)

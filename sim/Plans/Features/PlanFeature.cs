@@ -17,6 +17,9 @@ internal sealed record PlanFeature(string Name, int OneIn, Func<Plan, Prng, Plan
 
     public bool NeedsSecurity { get; init; }
 
+    /// <summary>A seed that has the feature gets at least so many brokers.</summary>
+    public int BrokersMin { get; init; } = 1;
+
     /// <summary>The marks that a default sweep must reach through this feature.</summary>
     public IReadOnlyList<RequiredMark> Marks { get; init; } = [];
 }

@@ -7,6 +7,8 @@ namespace Testbed.Sim.Plans;
 internal static class PlanFeatures
 {
     public const string Damage = "damage";
+    public const string AsShipped = "as-shipped";
+    public const string CalmEnd = "calm-end";
     public const string Shards = "shards";
     public const string SpoiledSegments = "spoiled-segments";
     public const int ShardsMax = 4;
@@ -17,6 +19,11 @@ internal static class PlanFeatures
 
         // The shape of the cluster, and its operators
         new("strict", OneIn: 1, static (plan, _) => plan with { IsStrict = true }),
+        new(AsShipped, OneIn: 8, DefaultsDraw.AsShipped) { BrokersMin = DefaultsDraw.BrokersMin },
+        new("default-durability", OneIn: 5, DefaultsDraw.DefaultDurability)
+        {
+            BrokersMin = DefaultsDraw.BrokersMin,
+        },
         new("more-voters", OneIn: 4, ClusterFeatures.MoreVoters),
         new("changing-voters", OneIn: 4, ClusterFeatures.ChangingVoters)
         {
@@ -32,7 +39,7 @@ internal static class PlanFeatures
         },
         new("overlapping-outages", OneIn: 3, ClusterFeatures.OverlappingOutages),
         new("long-outage", OneIn: 8, ClusterFeatures.LongOutage),
-        new("replaced-voter", OneIn: 3, ClusterFeatures.ReplacedVoter),
+        new("replaced-voter", OneIn: 2, ClusterFeatures.ReplacedVoter),
         new("all-permissions", OneIn: 2, ClusterFeatures.AllPermissions) { NeedsSecurity = true },
 
         // Groups and transactions
@@ -90,5 +97,6 @@ internal static class PlanFeatures
         new("at-events", OneIn: 2, AimDraw.AtEvents) { Marks = [new("fault.at-event", 500)] },
         new("at-timeouts", OneIn: 3, AimDraw.AtTimeouts),
         new("quiet", OneIn: 6, ClusterFeatures.Quiet),
+        new(CalmEnd, OneIn: 3, ClusterFeatures.CalmEnd),
     ];
 }

@@ -1,5 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Foundation;
+using Testbed.Sim.Oracles;
 using Testbed.Sim.Runs;
 
 namespace Testbed.Sim.Plans;
@@ -34,15 +36,20 @@ internal sealed record PlanRecipe
         .. this == new PlanRecipe() ? PlanFeatures.All.SelectMany(static feature => feature.Marks) : [],
     ];
 
+    /// <summary>The promises that a long enough sweep must judge.</summary>
+    public IReadOnlyList<string> Promises => this == new PlanRecipe() ? [.. PromiseCatalogue.Reported] : [];
+
     public Plan Draw(ulong seed)
     {
-        var plan = PlanDraw.Of(seed, Mode, DurationMs, ReplicasMax, Orders, Transactions, Security);
-        foreach (var feature in PlanFeatures.All.Where(feature => FlagAgainst(feature) is null))
+        var chosen = Choose(seed).ToList();
+        var brokersMin = chosen.Select(static it => it.Feature.BrokersMin).Append(1).Max();
+        var plan = PlanDraw.Of(
+            seed, Mode, DurationMs, ReplicasMax, Orders, Transactions, Security, brokersMin);
+        foreach (var (feature, random) in chosen)
         {
-            var random = PlanDraw.Stream(seed, $"feature-{feature.Name}");
-            var isDrawn = random.Chance(1, feature.OneIn);
-            if ((Features?.Contains(feature) ?? isDrawn) && feature.AddTo(plan, random) is var added
-                && added != plan)
+            var added = feature.AddTo(plan, random);
+            var keepsDefaults = plan.Features?.Contains(PlanFeatures.AsShipped) == true;
+            if (added != plan && !(keepsDefaults && DefaultsDraw.HasOtherSettings(plan, added)))
             {
                 plan = added with { Features = [.. plan.Features ?? [], feature.Name] };
             }
@@ -54,9 +61,24 @@ internal sealed record PlanRecipe
     public string? FlagAgainst(PlanFeature feature) => feature switch
     {
         { Name: PlanFeatures.Damage } when Mode is not null => "--mode",
-        { Name: PlanFeatures.Shards } when ShardsMax is not null => "--shards",
+        { Name: PlanFeatures.Shards or PlanFeatures.AsShipped } when ShardsMax is not null => "--shards",
+        { Name: PlanFeatures.CalmEnd } when DurationMs is not null => "--seconds",
+        { BrokersMin: > 1 } when ReplicasMax == 1 => "--replicas 1",
         { NeedsTransactions: true } when Transactions == TransactionShare.None => "--transactions none",
         { NeedsSecurity: true } when Security == SecurityShare.None => "--security none",
         _ => null,
     };
+
+    private IEnumerable<(PlanFeature Feature, Prng Random)> Choose(ulong seed)
+    {
+        foreach (var feature in PlanFeatures.All.Where(feature => FlagAgainst(feature) is null))
+        {
+            var random = PlanDraw.Stream(seed, $"feature-{feature.Name}");
+            var isDrawn = random.Chance(1, feature.OneIn);
+            if (Features?.Contains(feature) ?? isDrawn)
+            {
+                yield return (feature, random);
+            }
+        }
+    }
 }

@@ -14,9 +14,10 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Checks that a quiet cluster holds no election in the quorum, fences no broker, shrinks no ISR and
-/// truncates no log. A log goes offline only after a fault.
+/// truncates no log. A log goes offline only after a fault of its node's disks.
 /// </summary>
-internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbances) : IOracle
+internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbances, Backlogs backlogs)
+    : IOracle
 {
     public const string PromiseId = "E4";
 
@@ -33,13 +34,13 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
             BrokerRegistering => "the broker registers again",
             PartitionChanged { Before: { } before, After: var after } change
                 when before.Isr.Except(after.Isr).Any(after.Replicas.Contains)
-                    && IsSteady(change.Partition) && !disturbances.HasSlowLogs =>
+                    && IsSteady(change.Partition) && !before.Isr.Any(HasBacklog) =>
                 $"the ISR of {change.Partition} shrinks to {string.Join(',', after.Isr)}",
             IsrChangeRefused refusal when time.MsSince(disturbances.ChangedAt) > Disturbances.SettleMs =>
                 $"an ISR change of {refusal.Partition} gets {refusal.Error.KafkaName()}",
             LogTruncated log when log.StartOffset < log.EndOffset && IsSteady(log.Partition) =>
                 $"{log.Partition} is truncated to {log.EndOffset}",
-            LogWentOffline log when !disturbances.HasHadFault => $"{log.Partition} goes offline",
+            LogWentOffline log when !IsHurt(world.Node(node)) => $"{log.Partition} goes offline",
             _ => null,
         };
         if (words is not null && !world.Damage.IsAny && disturbances.IsQuietSince(time))
@@ -51,6 +52,12 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
             _changedAt[began.Partition] = time;
         }
     }
+
+    private static bool IsHurt(SimNode node) =>
+        node.Disks.Any(static disk => disk.HasRefused || disk.IsTampered);
+
+    private bool HasBacklog(int broker) =>
+        backlogs.ExcuseFor(new NodeId(broker), cluster.World.Now) != Excuse.None;
 
     private bool IsSteady(TopicPartition partition) =>
         cluster.World.Now.MsSince(_changedAt.GetValueOrDefault(partition)) > Disturbances.SettleMs;

@@ -39,7 +39,8 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
         }
         var earlier = _seenSince;
         (_seenSince, _lookAt) = ([], now.PlusMs(LookEveryMs));
-        foreach (var (state, limitMs) in disturbances.IsQuietSince(now) ? PassingStates() : [])
+        var isJudged = cluster.World.Promises.Judges(PromiseId, disturbances.ExcuseSince(now));
+        foreach (var (state, limitMs) in isJudged ? PassingStates() : [])
         {
             var since = _seenSince[state] = earlier.GetValueOrDefault(state, now);
             if (now.MsSince(since) > limitMs)
@@ -54,6 +55,10 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
     {
         var image = cluster.Oracles.NewestMetadata;
         foreach (var state in cluster.Machines.Select(machine => OfNode(machine, image)).OfType<string>())
+        {
+            yield return (state, LimitMs);
+        }
+        foreach (var state in cluster.Machines.SelectMany(machine => OfOpenReplicas(machine, image)))
         {
             yield return (state, LimitMs);
         }
@@ -83,6 +88,26 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
         }
     }
 
+    private static IEnumerable<string> OfOpenReplicas(BrokerMachine machine, MetadataImage image)
+    {
+        var id = machine.Node.Id;
+        foreach (var replica in machine.Running?.Partitions.All ?? [])
+        {
+            var partition = ImageFacts.Find(image.Topic(replica.TopicId), replica.Name.Partition);
+            if (partition is null || !partition.Replicas.Contains(id.Value))
+            {
+                yield return $"node {id} keeps the removed replica {replica.Name} of {replica.TopicId}";
+            }
+            else if (replica.Leading is { Assignment: var known } && (partition.Leader != id
+                || !ImageFacts.AreSame(known.Isr, partition.Isr)
+                || !known.Replicas.SequenceEqual(partition.Replicas)))
+            {
+                yield return $"node {id} leads {replica.Name} with other replicas or another ISR than those "
+                    + $"of partition epoch {partition.PartitionEpoch}";
+            }
+        }
+    }
+
     private static long BalancingMs(BrokerMachine machine) =>
         machine.Setting("auto.leader.rebalance.enable") == "false" ? long.MaxValue
         : LimitMs + 1_000 * long.Min(machine.Setting("leader.imbalance.check.interval.seconds", 300), 86_400);
@@ -98,7 +123,7 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
             : machine.IsBroker && image.Broker(id) is not { IsActive: true } ? $"broker {id} is not active"
             : machine.IsBroker && image.Broker(id)!.Rack != machine.Setting("broker.rack")
                 ? $"broker {id} is registered with a wrong rack"
-            : !disturbances.HasHadFault && SnapshotCount(machine.Node) > SnapshotsMax
+            : disturbances.TroubledUntil(id) == default && SnapshotCount(machine.Node) > SnapshotsMax
                 ? $"node {id} keeps old snapshots of the metadata"
             : cluster.Machines.Count > 1 && quorum.Voters.Find(id) is not null
                 && MetadataVersions.LevelOf(image) >= MetadataVersions.WithControllers

@@ -12,7 +12,8 @@ namespace Testbed.Sim.Oracles;
 /// Checks that no node closes the connection of an orderly peer without a cause, and that no such peer gives
 /// up waiting for a response.
 /// </summary>
-internal sealed class ConnectionsStayOpen(Cluster cluster, Disturbances disturbances, List<ServedCall> open)
+internal sealed class ConnectionsStayOpen(
+    Cluster cluster, Disturbances disturbances, Backlogs backlogs, List<ServedCall> open)
 {
     public const string PromiseId = "E2";
 
@@ -32,31 +33,54 @@ internal sealed class ConnectionsStayOpen(Cluster cluster, Disturbances disturba
     public void OnClosing(NodeId closer, SimConnection connection, CloseReason reason)
     {
         var (world, peer) = (cluster.World, connection.RemoteNode);
-        if (world.Damage.IsAny || !disturbances.IsOrderly(closer) || !disturbances.IsOrderly(peer))
+        var isAtLimit = connection.IsAccepted && disturbances.IsAtLimit(closer);
+        if (isAtLimit)
         {
+            disturbances.OnHindered(closer, peer, world.Now);
+        }
+        if (!connection.IsAccepted && reason is not (CloseReason.Timeout or CloseReason.Malformed))
+        {
+            return;    // a client may leave at any time
+        }
+        var excuse = world.Damage.ExcuseForAll
+            .Or(Excuse.Provoked.If(!disturbances.IsOrderly(closer) || !disturbances.IsOrderly(peer)))
+            .Or(Excuse.Setting.If(isAtLimit));
+        if (excuse == Excuse.None && reason != CloseReason.Malformed)
+        {
+            excuse = connection.IsAccepted
+                ? ExcuseOfServer(cluster.Machine(closer.Value), connection, reason)
+                : ExcuseForTimeout(closer, connection);
+        }
+        if (excuse != Excuse.None)
+        {
+            world.Promises.Count(PromiseId, excuse);
             return;
         }
-        var isExplained = reason != CloseReason.Malformed && (connection.IsAccepted
-            ? connection.IsHalfOpen || MayTurnAway(cluster.Machine(closer.Value), peer, reason)
-                || HasQueued(closer, connection)
-            : reason != CloseReason.Timeout || MayTimeOut(closer, connection));
-        if (!isExplained)
-        {
-            var words = $"the connection to machine {peer} is closed ({reason}), which no fault explains";
-            world.Fail(new BrokenPromise(PromiseId, words), closer);
-        }
+        var words = $"the connection to machine {peer} is closed ({reason}), which no fault explains";
+        world.Fail(new BrokenPromise(PromiseId, words), closer);
     }
 
     /// <summary>
-    /// A fault can delay a login until its deadline, or a request until the session has ended. So can slow
-    /// logs, because a broker starts no Produce request while too many bytes wait for the disk.
+    /// A fault can delay a login until its deadline, or a request until the session has ended. So can a
+    /// backlog, because a broker starts no Produce request while too many bytes wait for the disk.
     /// </summary>
-    private bool MayTurnAway(BrokerMachine server, NodeId peer, CloseReason reason)
+    private Excuse ExcuseOfServer(BrokerMachine server, SimConnection connection, CloseReason reason)
     {
+        if (server.IsStopping || server.Running is null || connection.IsHalfOpen)
+        {
+            return Excuse.Fault;
+        }
+        if (!disturbances.IsTimely || HasQueued(server.Node.Id, connection))
+        {
+            return Excuse.Setting;
+        }
+        if (cluster.Plan.Security is not { } security)
+        {
+            return Excuse.None;
+        }
         var since = cluster.World.Now.PlusMs(reason == CloseReason.Timeout ? -Limits.LoginMaxMs : 0);
-        return server.IsStopping || server.Running is null || !disturbances.IsTimely
-            || (cluster.Plan.Security is not null && IsDelayed(peer, since))
-            || (cluster.Plan.Security is { ReauthMs: > 0 } && disturbances.HasSlowLogs);
+        return ExcuseForDelay(connection.RemoteNode, since)
+            .Or(security.ReauthMs > 0 ? backlogs.ExcuseFor(server.Node.Id, since) : Excuse.None);
     }
 
     /// <summary>
@@ -69,13 +93,22 @@ internal sealed class ConnectionsStayOpen(Cluster cluster, Disturbances disturba
     /// <summary>
     /// A rebalance waits for the other members, and blocks the later requests of its sender.
     /// </summary>
-    private bool MayTimeOut(NodeId sender, SimConnection connection) =>
-        cluster.World.Now.MsSince(connection.WaitsSince) < ResponsesArePrompt.ResponseMaxMs
-        || connection.IsHalfOpen || disturbances.HasSlowLogs || IsDelayed(sender, connection.WaitsSince)
-        || disturbances.MovedAt.PlusMs(Disturbances.SettleMs) >= connection.WaitsSince
-        || open.Exists(call => call.Sender == sender && call.Api is ApiKey.JoinGroup or ApiKey.SyncGroup);
+    private Excuse ExcuseForTimeout(NodeId sender, SimConnection connection)
+    {
+        var since = connection.WaitsSince;
+        var isRebalancing =
+            open.Exists(call => call.Sender == sender && call.Api is ApiKey.JoinGroup or ApiKey.SyncGroup);
+        return Excuse.Setting.If(cluster.World.Now.MsSince(since) < ResponsesArePrompt.ResponseMaxMs)
+            .Or(Excuse.Fault.If(connection.IsHalfOpen))
+            .Or(ExcuseForDelay(sender, since))
+            .Or(backlogs.ExcuseFor(connection.RemoteNode, since))
+            .Or(Excuse.Change.If(disturbances.MovedAt.PlusMs(Disturbances.SettleMs) >= since))
+            .Or(Excuse.Change.If(isRebalancing));
+    }
 
-    private bool IsDelayed(NodeId sender, Instant since) =>
-        !disturbances.IsQuietSince(since) || disturbances.WasTroubled(sender, since)
-        || (!cluster.Has(sender) && cluster.Plan.Clients.Any(static client => client is AccessAdminPlan));
+    /// <summary>The operator's quotas throttle clients, but no nodes.</summary>
+    private Excuse ExcuseForDelay(NodeId sender, Instant since) => disturbances.ExcuseSince(since)
+        .Or(Excuse.Fault.If(disturbances.WasTroubled(sender, since)))
+        .Or(Excuse.Setting.If(
+            !cluster.Has(sender) && cluster.Plan.Clients.Any(static client => client is AccessAdminPlan)));
 }

@@ -29,9 +29,19 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
     private const long AftermathMaxMs = 15_000;
 
     private const long FirstSettleMs = 500;
+    private const long ConnectionDelayMaxMs = 1_000;
+
+    /// <summary>Another shard closes a connection so soon after the main shard has decided that.</summary>
+    private const long RelayMaxMs = 20;
+
+    /// <summary>Snapshots that are closer together can delete what a follower is about to fetch.</summary>
+    private const long SnapshotIntervalMinMs = 600;
 
     private readonly Dictionary<NodeId, Instant> _troubledUntil = [];
     private readonly Dictionary<int, ClientPlan> _clients = ClientsOf(cluster.Plan);
+    private readonly Dictionary<NodeId, Instant> _limitedAt = [];
+    private readonly HashSet<NodeId> _deleting = [];
+    private bool _hasHadReset;
     private Instant _faultUntil;
     private Instant _quietFrom = new Instant(0).PlusMs(FirstSettleMs);
 
@@ -51,19 +61,7 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
     /// <summary>Until when faults have hindered the traffic between nodes.</summary>
     public Instant HinderedUntil { get; private set; }
 
-    /// <summary>
-    /// Whether tiny segments or writes may keep the logs from keeping up with the producers.
-    /// </summary>
-    public bool HasSlowLogs => cluster.World.Options.Knobs is var it
-        && (it.SegmentHalvings, it.SegmentOffsets, it.BatchesPerWrite, it.BytesPerWrite)
-        != (0, Knobs.Usual.SegmentOffsets, Knobs.Usual.BatchesPerWrite, Knobs.Usual.BytesPerWrite);
-
     public bool HasHadFault => _faultUntil != default;
-
-    public bool HasHadDiskFault { get; private set; }
-
-    /// <summary>Whether the log of any topic starts above offset 0.</summary>
-    public bool HasDeletedRecords { get; private set; }
 
     public bool IsAnyLogLocked => cluster.Machines
         .SelectMany(static one => one.Running?.Partitions.All ?? [])
@@ -91,6 +89,10 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
         return IsTimely && _quietFrom < time;
     }
 
+    /// <summary>Returns what keeps the cluster from being quiet from this time on.</summary>
+    public Excuse ExcuseSince(Instant time) =>
+        IsTimely ? Excuse.Fault.If(!IsQuietSince(time)) : Excuse.Setting;
+
     /// <summary>
     /// Until when a fault has hit the machine's process or disks, or a client's links; 0 if none has.
     /// </summary>
@@ -101,26 +103,62 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
         TroubledUntil(machine) is var until && until != default && until.PlusMs(SettleMs) >= time;
 
     /// <summary>
-    /// Whether a fault has ever reset or refused connections, which looks like the death of a process.
+    /// Whether a fault may lately have reset or refused connections, which looks like the death of a process.
     /// </summary>
-    public bool HasHadReset { get; private set; }
+    public bool MayMistakeDeath => _hasHadReset && !IsQuietSince(Now);
 
-    public void OnHindered(Link link, Instant until)
+    /// <summary>Whether a log on the node has ever started above offset 0.</summary>
+    public bool HasDeletedRecords(NodeId node) => _deleting.Contains(node);
+
+    /// <summary>Whether a limit that the plan has set makes the node close a connection now.</summary>
+    public bool IsAtLimit(NodeId node) => _limitedAt.TryGetValue(node, out var time)
+        && Now.MsSince(Instant.Max(time, cluster.World.Node(node).PausedUntil)) <= RelayMaxMs;
+
+    public void OnMark(NodeId node, string name)
     {
-        if (cluster.Has(link.From.Id) && cluster.Has(link.To.Id))
+        var setting = name switch
+        {
+            "idle-connection-closed" => "connections.max.idle.ms",
+            "server-partial-request-dropped" => "queued.max.request.bytes",
+            "connection-delayed" => "max.connection.creation.rate",
+            _ => null,
+        };
+        if (setting is null || cluster.Machine(node.Value).Setting(setting) is null)
+        {
+            return;
+        }
+        _limitedAt[node] = Now;
+        if (name == "connection-delayed")
+        {
+            Disturb(Now.PlusMs(ConnectionDelayMaxMs));
+        }
+    }
+
+    public void OnHindered(Link link, Instant until) => OnHindered(link.From.Id, link.To.Id, until);
+
+    public void OnHindered(NodeId one, NodeId other, Instant until)
+    {
+        if (cluster.Has(one) && cluster.Has(other))
         {
             HinderedUntil = Instant.Max(HinderedUntil, until);
             Disturb(until);
         }
         else
         {
-            Trouble(cluster.Has(link.From.Id) ? link.To.Id : link.From.Id, until);
+            Trouble(cluster.Has(one) ? other : one, until);
         }
     }
 
-    /// <summary>A cancelled move unlocks its log at once, but the log's refusals may be sent later.</summary>
     public void OnRequest(ServedCall call)
     {
+        if (call.Api == ApiKey.FetchSnapshot && cluster.Has(call.Sender)
+            && call.Server.Setting("metadata.log.max.snapshot.interval.ms", long.MaxValue)
+                < SnapshotIntervalMinMs)
+        {
+            Disturb(Now);
+        }
+
+        // A cancelled move unlocks its log at once, but the log's refusals may be sent later.
         if (call.Api == ApiKey.AlterReplicaLogDirs && IsAnyLogLocked)
         {
             ChangedAt = Now;
@@ -147,7 +185,7 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
                 Trouble(node, time);
                 break;
             case FaultBegan { Kind: ConnectionReset.Named or RefusedConnect.Named or HalfOpen.Named }:
-                HasHadReset = true;
+                _hasHadReset = true;
                 break;
             case VotersAppended change when change.Voters.Find(node) is null:
                 Disturb(time);    // an operator has removed the quorum's leader
@@ -169,15 +207,18 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
                 break;
             case LogOpened log:
                 ChangedAt = time;
-                HasDeletedRecords |=
-                    log.StartOffset > Offset.Zero && log.Partition.Topic != MetadataQuorum.Topic;
+                if (log.StartOffset > Offset.Zero && log.Partition.Topic != MetadataQuorum.Topic)
+                {
+                    _deleting.Add(node);
+                }
                 break;
             case LeadershipBegan or FollowingBegan:
                 ChangedAt = time;
                 break;
             case LogStartMoved { Partition.Topic: not MetadataQuorum.Topic }:
+            case LogTruncated { Partition.Topic: not MetadataQuorum.Topic, StartOffset.Value: > 0 }:
             case SegmentsDeleted { Partition.Topic: not MetadataQuorum.Topic }:
-                HasDeletedRecords = true;
+                _deleting.Add(node);
                 break;
             default:
                 break;
@@ -188,7 +229,6 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
     {
         foreach (var machine in cluster.Machines)
         {
-            HasHadDiskFault |= machine.DiskTroubles > 0;
             if (machine.Node.Shard is null || machine.IsStopping || machine.DiskTroubles > 0
                 || machine.LacksSpace || machine.Node.ConnectRefusals > 0)
             {
@@ -205,6 +245,15 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
         }
     }
 
+    public void Trouble(NodeId machine, Instant until)
+    {
+        _troubledUntil[machine] = Instant.Max(_troubledUntil.GetValueOrDefault(machine), until);
+        if (cluster.Has(machine))
+        {
+            Disturb(until);
+        }
+    }
+
     /// <summary>The final reader of raw records also asks wrong brokers, as their writers do.</summary>
     private static Dictionary<int, ClientPlan> ClientsOf(Plan plan) => plan.FinalReaders()
         .Where(reader => plan.Clients.Any(it => it is RawRecordsPlan && it.Topic == reader.Topic.Name))
@@ -213,15 +262,6 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
         .ToDictionary(static client => client.Id);
 
     private static bool HasLeader(Testbed.Node.Node node) => node.Quorum!.Leader != NodeId.None;
-
-    private void Trouble(NodeId machine, Instant until)
-    {
-        _troubledUntil[machine] = Instant.Max(_troubledUntil.GetValueOrDefault(machine), until);
-        if (cluster.Has(machine))
-        {
-            Disturb(until);
-        }
-    }
 
     private void Disturb(Instant until) =>
         (_faultUntil, _quietFrom) =

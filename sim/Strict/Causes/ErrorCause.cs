@@ -14,9 +14,10 @@ internal enum ErrorCause
     /// <summary>A fault has lately hit the cluster or the sender.</summary>
     Fault = 2,
 
-    /// <summary>A fault has hit the cluster or the sender at any earlier time.</summary>
+    /// <summary>A fault has ever hit the sender, the responding node or a link between nodes.</summary>
     EarlierFault = 4,
 
+    /// <summary>A disk of the responding node has just failed, or has left logs offline.</summary>
     DiskFault = 8,
 
     /// <summary>
@@ -24,7 +25,7 @@ internal enum ErrorCause
     /// </summary>
     Change = 16,
 
-    /// <summary>Retention or a client has deleted records.</summary>
+    /// <summary>Retention or a client has deleted records on the responding node.</summary>
     Deletion = 32,
 
     /// <summary>A Produce request of the sender has failed before.</summary>
@@ -33,8 +34,8 @@ internal enum ErrorCause
     /// <summary>A quota or a small limit is set.</summary>
     Limit = 128,
 
-    /// <inheritdoc cref="Disturbances.HasSlowLogs"/>
-    SlowLogs = 256,
+    /// <summary>A backlog has lately delayed the responding node.</summary>
+    Backlog = 256,
 
     /// <summary>A disk of the responding node has lately been short of space.</summary>
     FullDisk = 512,

@@ -22,7 +22,20 @@ internal static class ErrorCauses
         : error == ErrorCode.UnknownTopicId && CommitsToDeletedTopic(call) ? ErrorCause.Protocol
         : error == ErrorCode.UnsupportedVersion && LacksShares(call, client) ? ErrorCause.Protocol
         : error == ConditionalAppend.Lost && IsConditional(call) ? ErrorCause.Protocol
+        : error == ErrorCode.CoordinatorNotAvailable && HasShortTimeout(call) ? ErrorCause.Protocol
         : OfBrokers(error);
+
+    /// <summary>Whether the error tells of the cluster's state, whatever the request is.</summary>
+    public static bool CannotBeProvoked(ErrorCode error) => error
+        is ErrorCode.UnknownServerError or ErrorCode.KafkaStorageError
+        or ErrorCode.CoordinatorLoadInProgress or ErrorCode.CoordinatorNotAvailable
+        or ErrorCode.LeaderNotAvailable or ErrorCode.OffsetNotAvailable
+        or ErrorCode.NotEnoughReplicasAfterAppend;
+
+    /// <summary>The model of the group coordinator judges when a write may time out.</summary>
+    private static bool HasShortTimeout(ServedCall call) =>
+        call.Server.Setting("offsets.commit.timeout.ms", long.MaxValue) < ResponsesArePrompt.ResponseMaxMs
+        && call.Api is not ApiKey.FindCoordinator;
 
     private static bool LacksShares(ServedCall call, ClientPlan? client) =>
         client is SharePlan && !(call.Server.Running?.Metadata.Image.FeatureLevel(Features.ShareVersion) > 0);
@@ -62,7 +75,7 @@ internal static class ErrorCauses
             or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.NotCoordinator
             or ErrorCode.CoordinatorNotAvailable or ErrorCode.TransactionCoordinatorFenced => Unrest,
         ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend or ErrorCode.RequestTimedOut
-            or ErrorCode.CoordinatorLoadInProgress => Unrest | ErrorCause.SlowLogs,
+            or ErrorCode.CoordinatorLoadInProgress => Unrest | ErrorCause.Backlog,
         ErrorCode.InvalidReplicationFactor => ErrorCause.Fault,
         ErrorCode.KafkaStorageError => ErrorCause.DiskFault | ErrorCause.FullDisk,
         ErrorCode.CorruptMessage => ErrorCause.DiskFault,

@@ -14,7 +14,8 @@ namespace Testbed.Sim.Oracles;
 /// Checks that each error response has one of the causes that <see cref="ErrorCauses"/> lists for it. The
 /// sender's retry would hide a needless error.
 /// </summary>
-internal sealed class ErrorsHaveCauses(Cluster cluster, Disturbances disturbances)
+internal sealed class ErrorsHaveCauses(
+    Cluster cluster, Disturbances disturbances, Backlogs backlogs, DiskFailures disks)
 {
     public const string PromiseId = "E1";
 
@@ -28,15 +29,21 @@ internal sealed class ErrorsHaveCauses(Cluster cluster, Disturbances disturbance
 
     public void OnResponse(ServedCall call)
     {
-        if (call.Errors.Count == 0 || !disturbances.IsOrderly(call.Sender))
+        if (call.Errors.Count == 0)
         {
             return;
         }
         var present = CausesOf(call);
         foreach (var error in call.Errors)
         {
-            var possible = ErrorCauses.Of(call, error, disturbances.ClientOf(call.Sender));
-            if ((possible & present) == ErrorCause.None)
+            if (!disturbances.IsOrderly(call.Sender) && !ErrorCauses.CannotBeProvoked(error))
+            {
+                cluster.World.Promises.Count(PromiseId, Excuse.Provoked);
+                continue;
+            }
+            var causes = ErrorCauses.Of(call, error, disturbances.ClientOf(call.Sender)) & present;
+            cluster.World.Promises.Count(PromiseId, ExcuseAmong(causes));
+            if (causes == ErrorCause.None)
             {
                 var words = $"{call} got {error.KafkaName()}, which no fault or operator explains";
                 cluster.World.Fail(new BrokenPromise(PromiseId, words), call.Node);
@@ -57,20 +64,33 @@ internal sealed class ErrorsHaveCauses(Cluster cluster, Disturbances disturbance
         }
     }
 
+    /// <summary>An error counts as judged if a cause of its own kind explains it.</summary>
+    private static Excuse ExcuseAmong(ErrorCause causes) => causes switch
+    {
+        ErrorCause.Fault or ErrorCause.EarlierFault => Excuse.Fault,
+        ErrorCause.Backlog or (ErrorCause.Backlog | ErrorCause.Fault) => Excuse.Backlog,
+        _ => Excuse.None,
+    };
+
     private ErrorCause CausesOf(ServedCall call)
     {
         var (sender, since) = (call.Sender, call.BeganAt);
         var isHit = !disturbances.IsQuietSince(since) || disturbances.WasTroubled(sender, since);
-        var wasHit = isHit || disturbances.HasHadFault || disturbances.TroubledUntil(sender) != default;
+        var wasHit = isHit || disturbances.HinderedUntil != default
+            || disturbances.TroubledUntil(call.Node) != default
+            || disturbances.TroubledUntil(sender) != default;
+        var hasDiskFailed =
+            disks.HasFailedSince(call.Node, since.PlusMs(-Disturbances.SettleMs))
+            || disks.IsAnyOffline(call.Node);
         return ErrorCause.Protocol
             | If(isHit, ErrorCause.Fault)
             | If(wasHit, ErrorCause.EarlierFault)
-            | If(disturbances.HasHadDiskFault, ErrorCause.DiskFault)
+            | If(hasDiskFailed, ErrorCause.DiskFault)
             | If(MeetsFullDisk(call), ErrorCause.FullDisk)
             | If(FollowsChange(call), ErrorCause.Change)
-            | If(disturbances.HasDeletedRecords, ErrorCause.Deletion)
+            | If(disturbances.HasDeletedRecords(call.Node), ErrorCause.Deletion)
             | If(_failedProducers.Contains(sender), ErrorCause.FailedProduce)
-            | If(disturbances.HasSlowLogs, ErrorCause.SlowLogs)
+            | If(backlogs.ExcuseFor(call.Node, since) != Excuse.None, ErrorCause.Backlog)
             | If(HasLimit(call), ErrorCause.Limit);
 
         static ErrorCause If(bool isSo, ErrorCause cause) => isSo ? cause : ErrorCause.None;

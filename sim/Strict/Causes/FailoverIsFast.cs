@@ -11,7 +11,8 @@ namespace Testbed.Sim.Oracles;
 /// Checks that a quiet cluster does not wait for a timeout when one process dies or stops. The controller
 /// takes that broker out at once, and the voters look for a successor of a dead leader.
 /// </summary>
-internal sealed class FailoverIsFast(Cluster cluster, Disturbances disturbances) : IOracle
+internal sealed class FailoverIsFast(
+    Cluster cluster, Disturbances disturbances, Backlogs backlogs, DiskFailures disks) : IOracle
 {
     public const string PromiseId = "V5";
 
@@ -45,6 +46,10 @@ internal sealed class FailoverIsFast(Cluster cluster, Disturbances disturbances)
         {
             var machine = cluster.Machines.Find(static it => it.IsStopping || it.Node.Shard is null);
             (_wasQuiet, _outage) = (false, machine is null ? null : new Outage(machine, now));
+            if (machine is not null)
+            {
+                cluster.World.Promises.Count(PromiseId, Excuse.Fault.If(!IsOnlyTrouble(machine)));
+            }
         }
         else if (_outage is var (machine, since) && now.MsSince(since) > LimitMs)
         {
@@ -60,7 +65,10 @@ internal sealed class FailoverIsFast(Cluster cluster, Disturbances disturbances)
     private bool IsOnlyTrouble(BrokerMachine machine) =>
         machine.Node.IsMachineUp && machine.Node.PausedUntil < _quietAt
         && disturbances.HinderedUntil < _quietAt
-        && disturbances is { HasHadReset: false, HasHadDiskFault: false, HasSlowLogs: false }
+        && backlogs.LastAt < _quietAt
+        && cluster.Machines.TrueForAll(
+            it => !cluster.World.Network.HasHalfOpen(it.Node.Id)
+                && !disks.HasFailedSince(it.Node.Id, _quietAt))
         && cluster.Machines.TrueForAll(
             it => it == machine || disturbances.TroubledUntil(it.Node.Id) < _quietAt);
 

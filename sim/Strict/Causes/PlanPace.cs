@@ -18,19 +18,14 @@ internal static class PlanPace
     private static ImmutableArray<(string Name, long Least, long Most)> Ranges { get; } =
     [
         ("broker.heartbeat.interval.ms", 1, 2_000),
-        ("connections.max.idle.ms", 200_000, long.MaxValue),
         ("controller.quorum.election.backoff.max.ms", 1, 1_000),
         ("controller.quorum.election.timeout.ms", 300, 1_000),
         ("controller.quorum.fetch.timeout.ms", 1_200, 2_000),
         ("controller.quorum.request.timeout.ms", 1_200, 2_000),
         ("controller.quorum.retry.backoff.ms", 1, 200),
-        ("max.connection.creation.rate", 1_000, long.MaxValue),
         ("max.connections", 1_000, long.MaxValue),
         ("max.connections.per.ip", 100, long.MaxValue),
-        ("metadata.log.max.snapshot.interval.ms", 600, long.MaxValue),
-        ("queued.max.request.bytes", 1 << 20, long.MaxValue),
         ("replica.fetch.backoff.ms", 0, 1_000),
-        ("replica.fetch.min.bytes", 0, 1),
         ("replica.fetch.wait.max.ms", 0, 500),
         ("replica.lag.time.max.ms", 1_500, long.MaxValue),
         ("replica.socket.timeout.ms", 1_500, long.MaxValue),
@@ -41,7 +36,7 @@ internal static class PlanPace
         var (network, disk) = (new NetworkOptions(), new DiskOptions());
         return plan.PostDelayTicksMax <= LateTicksMax
             && plan.Order is null or { LateTicksMax: <= LateTicksMax, HasOwnTimes: false }
-            && plan.Disk.TicksPerKiB <= disk.TicksPerKiB && !plan.Disk.HasWindowsRules
+            && plan.Disk.TicksPerKiB <= disk.TicksPerKiB
             && IsWithin(plan.Network.Delay, network.Delay)
             && IsWithin(plan.Network.ConnectDelay, network.ConnectDelay)
             && IsWithin(plan.Disk.ReadDelay, disk.ReadDelay)

@@ -11,7 +11,7 @@ namespace Testbed.Sim.Oracles;
 /// Checks that a waiting fetch ends once it has something to return, and that a quiet cluster answers other
 /// requests soon. A missed wake-up only costs time, so no other oracle notices it.
 /// </summary>
-internal sealed class ResponsesArePrompt(Cluster cluster, Disturbances disturbances)
+internal sealed class ResponsesArePrompt(Cluster cluster, Disturbances disturbances, Backlogs backlogs)
 {
     public const string PromiseId = "E3";
 
@@ -29,13 +29,20 @@ internal sealed class ResponsesArePrompt(Cluster cluster, Disturbances disturban
         {
             LookAtFetch(call, fetch);
         }
-        else if (waitedMs > ResponseMaxMs && call.Api is not (ApiKey.JoinGroup or ApiKey.SyncGroup)
-            && disturbances.IsOrderly(call.Sender) && disturbances.IsQuietSince(call.BeganAt)
-            && Now.MsSince(disturbances.ChangedAt) > ResponseMaxMs && !disturbances.HasSlowLogs)
+        else if (waitedMs > ResponseMaxMs && !WaitsForOthers(call.Api) && ExcuseFor(call) == Excuse.None)
         {
             Fail(call, $"has no response after {waitedMs} ms, which no fault explains");
         }
     }
+
+    /// <summary>Returns what would explain a late response to the request.</summary>
+    private Excuse ExcuseFor(ServedCall call) => disturbances.ExcuseSince(call.BeganAt)
+        .Or(Excuse.Change.If(Now.MsSince(disturbances.ChangedAt) <= ResponseMaxMs))
+        .Or(backlogs.ExcuseFor(call.Node, call.BeganAt));
+
+    /// <summary>A rebalance waits for the other members, and a new voter must catch up first.</summary>
+    private static bool WaitsForOthers(ApiKey api) =>
+        api is ApiKey.JoinGroup or ApiKey.SyncGroup or ApiKey.AddRaftVoter;
 
     private void LookAtFetch(ServedCall call, FetchRequest fetch)
     {

@@ -12,7 +12,7 @@ namespace Testbed.Sim.Oracles;
 /// Checks that a broker that cannot have lost a write does not register as unclean. That claim would excuse
 /// its removal from the ELR, and the unclean election that may follow.
 /// </summary>
-internal sealed class RestartsStayClean(Cluster cluster, Disturbances disturbances) : IOracle
+internal sealed class RestartsStayClean(Cluster cluster, DiskFailures disks) : IOracle
 {
     public const string PromiseId = "I17";
 
@@ -34,13 +34,20 @@ internal sealed class RestartsStayClean(Cluster cluster, Disturbances disturbanc
             _mounts.Remove(node);    // killed before a stop has left its marker, or after a start took it
         }
         else if (happened is BrokerRegistering registration && _mounts.Remove(node, out var mounts)
-            && registration.PreviousEpoch < 0 && mounts == MountsOf(world.Node(node))
-            && !disturbances.HasHadDiskFault && !world.Damage.IsAny && !cluster.Plan.MayLackElr)
+            && mounts == MountsOf(world.Node(node)) && world.Promises.Judges(PromiseId, ExcuseFor(node))
+            && registration.PreviousEpoch < 0)
         {
             const string Words = "the broker registers as unclean, although its page cache has survived";
             world.Fail(new BrokenPromise(PromiseId, Words), node);
         }
     }
+
+    /// <summary>
+    /// A broker with a failed disk cannot know what that disk has kept. A broker that an operator has
+    /// unregistered has no epoch to name.
+    /// </summary>
+    private Excuse ExcuseFor(NodeId node) => cluster.World.Damage.ExcuseFor(cluster.World.Node(node))
+        .Or(Excuse.Fault.If(disks.HasFailedOnThisMount(node) || cluster.NewestMetadata.Broker(node) is null));
 
     private static int MountsOf(SimNode node) => node.Disks.Sum(static disk => disk.Mounts + disk.Copies);
 }

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Node.Replication;
 using Testbed.Node.Requests;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
@@ -22,8 +23,14 @@ internal sealed record ServedCall(
     /// <summary>When a waiting fetch must end, because of new records or its deadline.</summary>
     public Instant DueAt { get; set; } = Instant.Never;
 
+    /// <summary>For each partition of a Produce request: how the node led it at the start.</summary>
+    public List<Lead?>? Leads { get; set; }
+
     public bool IsOver =>
         Exchange.IsCompleted || Exchange.IsAbandoned || Server.Node.Shard?.Incarnation != _incarnation;
 
     public override string ToString() => $"{Api} of machine {Sender}";
 }
+
+/// <summary>A replica that leads with this ISR.</summary>
+internal sealed record Lead(Partition Replica, Assignment Assignment, bool HasEnoughInSync);

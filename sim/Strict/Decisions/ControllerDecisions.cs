@@ -114,7 +114,7 @@ internal sealed class ControllerDecisions(Cluster cluster, Disturbances disturba
         foreach (var broker in step.Request is null ? step.Before.LiveBrokers : [])
         {
             var machine = cluster.Machine(broker.Id.Value);
-            var mayBeDead = machine.Running is null || machine.IsStopping || disturbances.HasHadReset
+            var mayBeDead = machine.Running is null || machine.IsStopping || disturbances.MayMistakeDeath
                 || _incarnations.GetValueOrDefault(broker.Id) != broker.IncarnationId
                 || !disturbances.IsTimely;
             var silentMs = Now.MsSince(step.Term.SilentSince(broker.Id.Value));

@@ -42,6 +42,7 @@ internal sealed class EmptyVotersAbstain(Cluster cluster) : IOracle
             case QuorumStateRead { State.Epoch.Value: 0 } when _wiped.Contains(node) && _ends.Remove(node):
                 _committed.Remove(node);
                 _owed[node] = cluster.Controllers.Max(id => _committed.GetValueOrDefault(id));
+                world.Promises.Count(PromiseId, Excuse.Damage.If(!IsOnlyLoss(node)));
                 break;
             case QuorumStateSaved { State.VotedFor: { IsNone: false, Node: var candidate } }
                 when _ends.GetValueOrDefault(candidate) < _owed.GetValueOrDefault(node) && IsOnlyLoss(node):

@@ -15,7 +15,8 @@ namespace Testbed.Sim.Oracles;
 /// resigns, a follower gives up a silent leader, and a node with a live leader grants no pre-vote (KIP-996).
 /// A new leader reports no high watermark before it knows the current one.
 /// </summary>
-internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances) : IOracle
+internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances, DiskFailures disks)
+    : IOracle
 {
     public const string PromiseId = "K16";
 
@@ -29,7 +30,7 @@ internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
-        if (happened is QuorumRoleChanged change && !world.Damage.IsAny)
+        if (happened is QuorumRoleChanged change && !world.Damage.IsInMetadata)
         {
             CheckResignation(cluster.Machine(node.Value), change);
         }
@@ -62,7 +63,7 @@ internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances
         if (response is FetchResponse { Responses: [{ Partitions: [{ CurrentLeader.LeaderEpoch: < 0 }] }] }
             && call is { Errors: [ErrorCode.KafkaStorageError], Exchange.Policy.IsOfController: true }
             && call.Server.Running is { Metadata.Problem: null, Quorum: { Voters.Count: > 1 } quorum }
-            && quorum.Leader == call.Node && !disturbances.HasHadDiskFault)
+            && quorum.Leader == call.Node && !disks.HasFailedOnThisMount(call.Node))
         {
             Fail(call.Node, "the leader has stopped without resigning");
         }
@@ -85,7 +86,9 @@ internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances
         foreach (var machine in cluster.Machines)
         {
             var (id, now) = (machine.Node.Id, cluster.World.Now);
-            if (!disturbances.IsTimely || !HasLiveLeader(machine) || disturbances.WasTroubled(id, now))
+            var excuse = Excuse.Setting.If(!disturbances.IsTimely)
+                .Or(Excuse.Fault.If(disturbances.WasTroubled(id, now)));
+            if (!HasLiveLeader(machine) || !cluster.World.Promises.Judges(PromiseId, excuse))
             {
                 continue;
             }

@@ -48,7 +48,7 @@ internal sealed class VotersAreAsked(Cluster cluster, Disturbances disturbances)
         {
             _votersOfLeaders[node] = Model.VotersOf(node);
         }
-        else if (happened is VotersAppended && !world.Damage.IsAny)
+        else if (happened is VotersAppended && !world.Damage.IsInMetadata)
         {
             var (before, after) = (_votersOfLeaders[node], Model.VotersOf(node));
             (_votersOfLeaders[node], _changedAt) = (after, time);
@@ -140,7 +140,7 @@ internal sealed class VotersAreAsked(Cluster cluster, Disturbances disturbances)
 
     private void Require(bool isKept, NodeId node, string words)
     {
-        if (!isKept)
+        if (cluster.World.Promises.Judges(PromiseId) && !isKept)
         {
             cluster.World.Fail(new BrokenPromise(PromiseId, words), node);
         }

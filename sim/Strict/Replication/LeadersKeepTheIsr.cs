@@ -102,6 +102,7 @@ internal sealed class LeadersKeepTheIsr(Cluster cluster) : IOracle
 
     private void CheckRequest(NodeId node, Partition leader)
     {
+        cluster.World.Promises.Count(PromiseId);
         var (isr, proposed) = (leader.Leading!.Assignment.Isr, leader.Leading.Proposed!);
         foreach (var id in isr.Except(proposed))
         {
@@ -132,7 +133,7 @@ internal sealed class LeadersKeepTheIsr(Cluster cluster) : IOracle
     }
 
     private Partition? Find(NodeId node, TopicPartition partition) =>
-        cluster.World.Damage.IsAny ? null
+        cluster.World.Damage.IsInMetadata ? null
         : cluster.Machine(node.Value).Running?.Partitions.Find(partition.Topic, partition.Partition);
 
     private void Fail(NodeId node, Partition leader, string words) =>

@@ -12,7 +12,7 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Checks that a replica outside the ISR is not copied faster than the throttle of its leader or its own
-/// allows (KIP-73). It covers topics that throttle all replicas, in a quiet cluster between metadata changes.
+/// allows (KIP-73). It covers topics that throttle all replicas, between two changes of the metadata.
 /// </summary>
 internal sealed class ThrottlesHold(Cluster cluster, Disturbances disturbances)
 {
@@ -49,8 +49,8 @@ internal sealed class ThrottlesHold(Cluster cluster, Disturbances disturbances)
         }
         var (key, now) = ((call.Node, call.Sender, side), cluster.World.Now);
         cluster.World.Trace.Mark(call.Node, "replica-throttled");
-        if (!_transfers.TryGetValue(key, out var sum) || sum.Metadata != image.AppliedEnd
-            || !disturbances.IsQuietSince(sum.Since))
+        if (!_transfers.TryGetValue(key, out var sum)
+            || !cluster.World.Promises.Judges(PromiseId, ExcuseFor(call, machine, sum, image)))
         {
             // This fetch does not count, because it may have begun before the throttle.
             _transfers[key] = new Transfer(image.AppliedEnd, now, 0);
@@ -64,6 +64,16 @@ internal sealed class ThrottlesHold(Cluster cluster, Disturbances disturbances)
             cluster.World.Fail(new BrokenPromise(PromiseId, words), machine.Node.Id);
         }
         _transfers[key] = sum with { Bytes = sum.Bytes + bytes };
+    }
+
+    /// <summary>A new process has a new allowance, and a follower counts only what has reached it.</summary>
+    private Excuse ExcuseFor(ServedCall call, BrokerMachine machine, Transfer sum, MetadataImage image)
+    {
+        var mayLoseResponse =
+            disturbances.HinderedUntil >= sum.Since || disturbances.TroubledUntil(call.Node) >= sum.Since;
+        var isHit = disturbances.TroubledUntil(machine.Node.Id) >= sum.Since
+            || (machine != call.Server && mayLoseResponse);
+        return Excuse.Fault.If(isHit).Or(Excuse.Change.If(sum.Metadata != image.AppliedEnd));
     }
 
     private static int ThrottledBytes(

@@ -34,6 +34,7 @@ internal sealed class ChurnReader(ClientContext client)
         var problem = await (_random.Chance(1, 2) ? Fetch(leader, isolation) : Search(leader, isolation));
         if (Leader(partition) == leader && leader.Partition.Epoch == epoch)
         {
+            client.Expected.Promises.Count(PromiseId);
             client.Shard.Trace.Mark("client.read-compared-with-files");
             client.Check(problem is null ? null : new BrokenPromise(PromiseId, $"{partition}: {problem}"));
         }

@@ -44,6 +44,7 @@ internal sealed class CommittedReaderProgram(
             return null;
         }
         var history = expected.Topic(partition.Topic).Partitions[partition.Partition];
+        expected.Promises.Count(["F2", "T11"], expected.ExcuseForAll);
         client.Check(expected.IsDamaged
             ? history.CheckContent(record.Offset.Value, identity)
             : expected.Transactions.FateAt(partition, record.Offset) switch

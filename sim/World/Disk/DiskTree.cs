@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using Testbed.Foundation;
 
 namespace Testbed.Sim;
@@ -35,6 +36,17 @@ internal sealed class DiskTree(int diskIndex, bool ignoresCase)
     }
 
     private static long FirstId(int diskIndex) => ((long)diskIndex << 32) + 1;
+
+    /// <summary>Returns the partition whose log a directory of this name holds, or null.</summary>
+    public static TopicPartition? PartitionOf(string name)
+    {
+        var dash = name.LastIndexOf('-');
+        var digits = name.AsSpan(dash + 1);
+        var style = NumberStyles.None;
+        return dash > 0 && int.TryParse(digits, style, CultureInfo.InvariantCulture, out var index)
+            ? new TopicPartition(name[..dash], index)
+            : null;
+    }
 
     public static string ParentOf(string path) => path[..Math.Max(path.LastIndexOf('/'), 0)];
 

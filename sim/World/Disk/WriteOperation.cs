@@ -33,7 +33,7 @@ internal sealed class WriteOperation : PlainOperation
 
     private IoStatus WriteFirst(int count)
     {
-        if (Checksum() != Crc)
+        if (Shard.World.Promises.Judges(WorldPromises.StableBytes) && Checksum() != Crc)
         {
             var where = $"{Request.Path} at {Request.Offset}";
             var words = $"the buffer of a write changed before the write completed: {where}";

@@ -2,6 +2,7 @@ using Testbed.Foundation;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Metadata;
 using Testbed.Node.Requests;
+using Testbed.Sim.Oracles;
 using Testbed.Wire;
 
 namespace Testbed.Sim;
@@ -32,11 +33,15 @@ internal sealed class SimTrace(SimShard shard) : ITrace, ICallWatcher, IDecision
 
     public void OnDecided(ControllerStep step) => Strict?.OnDecided(shard.Id.Node, step);
 
-    /// <summary>Null once a disk is damaged, because a coordinator may then load any state.</summary>
+    /// <summary>Null once a coordinator's log is damaged, because it may then load any state.</summary>
     public ICoordinatorWatcher? Coordinators =>
-        shard.World.Trace.NewCoordinatorWatcher is { } create && shard.IsAlive && !shard.World.Damage.IsAny
+        shard.World.Trace.NewCoordinatorWatcher is { } create && shard.IsAlive && AreLogsIntact
             ? field ??= create(shard)
             : null;
+
+    private bool AreLogsIntact =>
+        shard.World.Damage.ExcuseForTopic(GroupCoordinator.Topic) == Excuse.None
+        && shard.World.Damage.ExcuseForTopic(TransactionCoordinator.Topic) == Excuse.None;
 
     public void Emit<T>(in T happened)
         where T : struct, ITraceEvent

@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.Linq;
 using System.Text.Json;
 using System.Threading.Tasks;
 using Testbed.Runner;
@@ -26,7 +27,7 @@ public sealed class SweepMergeTests : IDisposable
         var whole = await Invocation.Run("sim sweep --seeds 1..4 --seconds 1 --jobs 1 --json".Split(' '));
         var merged = await Invocation.Run("sim", "merge", one, other, "--json");
         var (expected, told) = (Json(whole.Text), Json(merged.Text));
-        string[] same = ["ok", "ranges", "flags", "seeds", "simulatedSeconds", "events", "marks"];
+        string[] same = ["ok", "ranges", "flags", "seeds", "simulatedSeconds", "events", "marks", "promises"];
         foreach (var name in same)
         {
             Assert.Equal($"{expected.GetProperty(name)}", $"{told.GetProperty(name)}");
@@ -45,6 +46,39 @@ public sealed class SweepMergeTests : IDisposable
         var alone = await Invocation.Run("sim", "merge", await Write("part", Report("0..399", 400)));
         Assert.Equal(ExitCode.Ok, alone.ExitCode);
         Assert.Contains("  rare (500)", alone.Lines);
+    }
+
+    [Theory]
+    [InlineData(600, 90, 10, null)]
+    [InlineData(1, 90, 10, null)]
+    [InlineData(0, 0, 0, "  E3: 0 seeds, 0 % of its occasions")]
+    [InlineData(600, 3, 97, "  E3: 1200 seeds, 3 % of its occasions")]
+    public async Task A_long_sweep_fails_if_it_hardly_judges_a_promise(
+        int seeds, int judged, int excused, string? line)
+    {
+        var counts = $$$"""
+            "requiredMarks":[],"requiredPromises":["E3"],"promises":[{"promise":"E3","seeds":{{{seeds}}},
+            "judged":{{{judged}}},"excused":{"backlog":{{{excused}}}}}]}
+            """.ReplaceLineEndings("");
+        var first = Report("0..599", 600, end: counts);
+        var part = await Invocation.Run("sim", "merge", await Write("part", first));
+        Assert.Equal(ExitCode.Ok, part.ExitCode);
+
+        var log = await Write("log", first, Report("600..1199", 600, end: counts));
+        var run = await Invocation.Run("sim", "merge", log);
+        Assert.Equal(line is null ? ExitCode.Ok : ExitCode.Failed, run.ExitCode);
+        Assert.Equal(line, run.Lines.SingleOrDefault(static it => it.StartsWith("  E3: ")));
+        Assert.Equal(line is not null, run.Lines[^1].Contains(" neglected=1 "));
+    }
+
+    [Fact]
+    public async Task The_summary_tells_what_was_judged_and_what_was_excused()
+    {
+        var run = await Invocation.Run(
+            "sim sweep --seeds 1..2 --seconds 2 --jobs 1 --features strict".Split(' '));
+        Assert.Matches(@"(?m)^S1 +2 +[1-9]\d+ +0 *$", run.Text);
+        Assert.Matches(@"(?m)^E3 +\d +\d+ +[1-9]\d* +fault \d+ % *$", run.Text);
+        Assert.Matches(@"(?m)^timing was checked for \d+ % of the workload's time", run.Text);
     }
 
     [Fact]
@@ -71,16 +105,16 @@ public sealed class SweepMergeTests : IDisposable
         Assert.Contains(words, run.Error);
     }
 
-    private static string Report(string range, int seeds, string flags = "") =>
+    private static string Report(string range, int seeds, string flags = "", string? end = null) =>
         $$"""
         {"ok":true,"interrupted":false,"ranges":["{{range}}"],"flags":"{{flags}}","seeds":{{seeds}},
         """
         + """
         "wallSeconds":1,"simulatedSeconds":1,"events":1,"failures":[],"marks":[],
         """
-        + """
+        + (end ?? """
         "requiredMarks":[{"name":"rare","seedsMax":500}]}
-        """;
+        """);
 
     private async Task<string> Sweep(string name, string flags) =>
         await Write(name, (await Invocation.Run($"sim sweep {flags}".Split(' '))).Text);

@@ -22,7 +22,9 @@ internal static class UnfitFeatures
         foreach (var feature in unfit)
         {
             var plans = count == 1 ? "this plan" : $"any of the first {count} plans";
-            var advice = feature.NeedsSecurity ? "add --security all"
+            var advice = recipe.Features!.Any(static it => it.Name == PlanFeatures.AsShipped)
+                ? $"{PlanFeatures.AsShipped} excludes the features that change settings or knobs"
+                : feature.NeedsSecurity ? "add --security all"
                 : feature.NeedsTransactions ? "add --transactions all, or try other features"
                 : feature.Name == PlanFeatures.SpoiledSegments ? $"add the feature {PlanFeatures.Damage}"
                 : "try other seeds or features";

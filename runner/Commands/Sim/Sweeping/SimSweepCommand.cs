@@ -126,6 +126,7 @@ internal sealed class SimSweepCommand
             FailuresFolder = parsed.GetValue(_failures)!,
             Programs = Programs(seeds, parsed.GetValue(_twice)),
             Required = folder is null ? _plan.Recipe(parsed).Marks : [],
+            RequiredPromises = folder is null ? _plan.Recipe(parsed).Promises : [],
         };
     }
 

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text.Json;
+using Testbed.Runner.Sim.Workers;
 using Testbed.Sim.Runs;
 
 namespace Testbed.Runner.Sim.Sweeping;
@@ -60,6 +61,14 @@ internal static class SweepMerge
             Marks = Grouped(reports, static report => report.Marks, static one => one.Name, Sum),
             RequiredMarks = Grouped(
                 reports, static report => report.RequiredMarks, static one => one.Name, Latest),
+            Promises = Grouped(reports, static report => report.Promises, static one => one.Promise, Sum),
+
+            // An older build has not counted a newer promise, so its seeds would count against that promise.
+            RequiredPromises =
+            [
+                .. reports[0].RequiredPromises
+                    .Where(id => reports.TrueForAll(report => report.RequiredPromises.Contains(id))),
+            ],
         };
     }
 
@@ -74,6 +83,9 @@ internal static class SweepMerge
 
     private static FailureGroup Sum(IEnumerable<FailureGroup> same) =>
         same.MinBy(static group => group.FirstSeed)! with { Seeds = same.Sum(static group => group.Seeds) };
+
+    private static PromiseCount Sum(IEnumerable<PromiseCount> same) =>
+        same.Aggregate(static (sum, count) => sum.Plus(count));
 
     private static MarkCount Sum(IEnumerable<MarkCount> same) => new(
         same.First().Name,

@@ -3,6 +3,7 @@ using System.Linq;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Testbed.Runner.Sim.Workers;
 using Testbed.Sim.Runs;
 
 namespace Testbed.Runner.Sim.Sweeping;
@@ -13,6 +14,15 @@ namespace Testbed.Runner.Sim.Sweeping;
 /// </summary>
 internal sealed record SweepReport
 {
+    /// <summary>A sweep of so many seeds fails if it hardly judges a promise.</summary>
+    public const long SeedsForPromises = 1_000;
+
+    /// <summary>A promise needs a judgement in one of so many seeds.</summary>
+    public const long JudgedOneInSeeds = 500;
+
+    /// <summary>A promise needs a judgement on one of so many occasions.</summary>
+    public const long JudgedOneInOccasions = 10;
+
     private static readonly JsonSerializerOptions Options = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
@@ -60,8 +70,18 @@ internal sealed record SweepReport
     /// <summary>Required marks that were not reached, but are expected only after more seeds.</summary>
     public IEnumerable<RequiredMark> MarksToCome => Unseen.Where(mark => mark.SeedsMax > Seeds);
 
+    /// <summary>How often each promise was judged and excused, sorted by id.</summary>
+    public IReadOnlyList<PromiseCount> Promises { get; init; } = [];
+
+    public IReadOnlyList<string> RequiredPromises { get; init; } = [];
+
+    /// <summary>Required promises that were hardly ever judged, although enough seeds were run.</summary>
+    public IEnumerable<string> NeglectedPromises => Seeds < SeedsForPromises ? [] : RequiredPromises.Where(
+        id => CountOf(id) is var count
+            && (count.Seeds < Seeds / JudgedOneInSeeds || count.JudgedShare < 1.0 / JudgedOneInOccasions));
+
     [JsonIgnore]
-    public bool HasFailed => Failures.Count > 0 || MissedMarks.Any() || Seeds == 0;
+    public bool HasFailed => Failures.Count > 0 || MissedMarks.Any() || NeglectedPromises.Any() || Seeds == 0;
 
     [JsonIgnore]
     public long FailureCount => Failures.Sum(static group => group.Seeds);
@@ -79,6 +99,9 @@ internal sealed record SweepReport
     /// <exception cref="JsonException">The line is not a valid report.</exception>
     public static SweepReport Read(string line) => JsonSerializer.Deserialize<SweepReport>(line, Options)
         ?? throw new JsonException("the report is null");
+
+    public PromiseCount CountOf(string promise) =>
+        Promises.FirstOrDefault(count => count.Promise == promise) ?? PromiseCount.Never(promise);
 
     public void Write(Utf8JsonWriter json) => JsonSerializer.Serialize(json, this, Options);
 }

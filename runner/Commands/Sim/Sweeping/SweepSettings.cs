@@ -46,4 +46,7 @@ public sealed record SweepSettings
 
     /// <summary>The marks (coverage counters) that the sweep must reach if it runs enough seeds.</summary>
     public IReadOnlyList<RequiredMark> Required { get; init; } = [];
+
+    /// <summary>The promises that the sweep must judge often enough if it runs enough seeds.</summary>
+    internal IReadOnlyList<string> RequiredPromises { get; init; } = [];
 }

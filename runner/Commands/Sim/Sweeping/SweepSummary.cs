@@ -1,6 +1,8 @@
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using Testbed.Runner.Sim.Workers;
+using Testbed.Sim.Oracles;
 using Testbed.Sim.Runs;
 
 namespace Testbed.Runner.Sim.Sweeping;
@@ -31,15 +33,59 @@ internal static class SweepSummary
     /// </summary>
     private static IEnumerable<string> Lines(SweepReport report) =>
     [
+        .. report.Failures.Count == 0 ? Promises(report) : [],
         .. report.Failures.Count == 0 ? Marks(report) : [],
         .. Unseen("not reached, although expected within (n) seeds:", report.MissedMarks),
         .. report.Failures.Count == 0
             ? Unseen("not reached yet, expected only within (n) seeds:", report.MarksToCome)
             : [],
+        .. Neglected(report),
         .. Failures(report),
+        .. Timing(report),
         Speed(report),
         Verdict(report),
     ];
+
+    private static IEnumerable<string> Promises(SweepReport report)
+    {
+        var table = new TextTable("promise", "seeds", "judged", "excused", "excuses");
+        var counts = PromiseCatalogue.Reported.Select(report.CountOf)
+            .Where(count => count.Judged + count.Excused.Count > 0 || report.RequiredPromises.Count > 0)
+            .ToList();
+        foreach (var count in counts)
+        {
+            var excused = Text(count.Excused.Values.Sum());
+            table.Add(count.Promise, Text(count.Seeds), Text(count.Judged), excused, Excuses(count));
+        }
+        return counts.Count == 0 ? [] : [.. table.Lines(), ""];
+    }
+
+    private static string Excuses(PromiseCount count) => string.Join(
+        ", ",
+        count.Excused.OrderByDescending(static it => it.Value)
+            .Select(it => $"{it.Key} {Percent(count.ShareOf(it.Value))}"));
+
+    private static IEnumerable<string> Neglected(SweepReport report)
+    {
+        var lines = report.NeglectedPromises.Select(report.CountOf).Select(static count =>
+            $"  {count.Promise}: {count.Seeds} seeds, {Percent(count.JudgedShare)} of its occasions");
+            var heading = $"hardly ever judged; a promise needs 1 in {SweepReport.JudgedOneInSeeds} seeds, "
+            + $"and 1 in {SweepReport.JudgedOneInOccasions} of its occasions:";
+        return report.NeglectedPromises.Any() ? [heading, .. lines, ""] : [];
+    }
+
+    /// <summary>Only strict plans have checks of timing.</summary>
+    private static IEnumerable<string> Timing(SweepReport report)
+    {
+        var all = report.CountOf(PromiseTally.WorkloadMs);
+        var ofClusters = report.CountOf(PromiseTally.ClusterWorkloadMs).Judged;
+        if (all.Judged + all.Excused.Count > 0)
+        {
+            yield return $"timing was checked for {Percent(all.JudgedShare)} of the workload's time "
+                + $"({Percent(all.ShareOf(ofClusters))} with several nodes)"
+                + (all.Excused.Count > 0 ? $"; excuses: {Excuses(all)}" : "");
+        }
+    }
 
     private static IEnumerable<string> Marks(SweepReport report)
     {
@@ -76,11 +122,15 @@ internal static class SweepSummary
     {
         var verdict = report.HasFailed ? "FAILED" : report.IsInterrupted ? "interrupted" : "ok";
         var missed = report.MissedMarks.Any() ? $" missed={report.MissedMarks.Count()}" : "";
+        var neglected = report.NeglectedPromises.Count() is > 0 and var count ? $" neglected={count}" : "";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"sweep {verdict} seeds={report.Seeds} failed={report.FailureCount}{missed} "
+            $"sweep {verdict} seeds={report.Seeds} failed={report.FailureCount}{missed}{neglected} "
             + $"simulated={report.SimulatedSeconds:F1}s wall={report.WallSeconds:F2}s");
     }
+
+    private static string Percent(double share) =>
+        string.Create(CultureInfo.InvariantCulture, $"{100 * share:F0} %");
 
     private static string Text(long count) => count.ToString(CultureInfo.InvariantCulture);
 }

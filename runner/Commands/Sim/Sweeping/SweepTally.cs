@@ -13,6 +13,7 @@ internal sealed class SweepTally(SweepSettings settings)
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private readonly SortedDictionary<string, FailureGroup> _failures = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, MarkCount> _marks = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, PromiseCount> _promises = new(StringComparer.Ordinal);
     private readonly SortedSet<ulong> _ahead = [];    // completed seeds above _next
     private ulong _next = settings.Seeds.First;       // the lowest seed not completed yet
     private long _seedCount;
@@ -31,6 +32,10 @@ internal sealed class SweepTally(SweepSettings settings)
         }
         _eventCount += response.Outcome.Events;
         _simulatedMs += response.Outcome.TimeMs;
+        foreach (var count in response.Promises)
+        {
+            _promises[count.Promise] = _promises.GetValueOrDefault(count.Promise)?.Plus(count) ?? count;
+        }
         foreach (var (name, count) in response.Marks)
         {
             var before = _marks.GetValueOrDefault(name, new MarkCount(name, 0, 0, seed));
@@ -74,5 +79,7 @@ internal sealed class SweepTally(SweepSettings settings)
         Failures = [.. _failures.Values],
         Marks = [.. _marks.Values],
         RequiredMarks = settings.Required,
+        Promises = [.. _promises.Values],
+        RequiredPromises = settings.RequiredPromises,
     };
 }

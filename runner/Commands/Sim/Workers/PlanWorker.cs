@@ -2,10 +2,12 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
+using System.Linq;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Testbed.Sim;
+using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
 
@@ -55,7 +57,20 @@ public sealed class PlanWorker(Output output, Func<Plan, PlanRun> prepare)
         }
         _guard.Run(run.Run);
         return new WorkerResponse(
-            PlanOutcome.Of(world, ProgramVersion.Text), run.AcknowledgedCount, world.Trace.Marks);
+            PlanOutcome.Of(world, ProgramVersion.Text), run.AcknowledgedCount, world.Trace.Marks)
+        {
+            Promises = [.. world.Promises.All.GroupBy(static it => it.Promise).Select(CountOf)],
+        };
+    }
+
+    private static PromiseCount CountOf(IGrouping<string, (string Promise, Excuse Excuse, long Times)> counts)
+    {
+        var judged = counts.Where(static it => it.Excuse == Excuse.None).Sum(static it => it.Times);
+        var excused = counts.Where(static it => it.Excuse != Excuse.None).ToDictionary(
+            static it => JsonNamingPolicy.KebabCaseLower.ConvertName($"{it.Excuse}"),
+            static it => it.Times,
+            StringComparer.Ordinal);
+        return new PromiseCount(counts.Key, Seeds: judged > 0 ? 1 : 0, judged, excused);
     }
 
     /// <summary>
@@ -83,6 +98,9 @@ public sealed record WorkerResponse(
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     };
+
+    [JsonInclude]
+    internal IReadOnlyList<PromiseCount> Promises { get; init; } = [];
 
     public static WorkerResponse Read(string line) =>
         JsonSerializer.Deserialize<WorkerResponse>(line, Options)!;

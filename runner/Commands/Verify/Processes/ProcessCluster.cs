@@ -44,8 +44,8 @@ internal sealed class ProcessCluster : IRealCluster, IFaultTarget, IDisposable
     public IEnumerable<int> NodeIds => _plan.Nodes.Select(static it => it.Id);
 
     /// <summary>The only damage in a <see cref="RealPlan"/> is a wiped disk.</summary>
-    public Action<SimDisk, DamageKind> Damaged =>
-        (disk, _) => _machines.Single(it => it.Node.Disks.Contains(disk)).Wipe(disk);
+    public DamageListener Damaged =>
+        (disk, _, _) => _machines.Single(it => it.Node.Disks.Contains(disk)).Wipe(disk);
 
     MetadataImage IFaultTarget.NewestMetadata => throw OnlySimulated();
 

@@ -1,0 +1,34 @@
+using Testbed.Foundation;
+using Testbed.Sim.Runs;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Counts the time in which a timeout, a late response or a needless failover would fail the run, and the
+/// excuses of all other time.
+/// </summary>
+internal sealed class CheckedTime(Cluster cluster, Disturbances disturbances, Backlogs backlogs)
+{
+    private readonly Instant _workEnd = new Instant(0).PlusMs(cluster.Plan.DurationMs);
+    private Instant _countedUntil;
+
+    public void Look()
+    {
+        var (world, now) = (cluster.World, cluster.World.Now);
+        var hasBacklog = backlogs.LastAt != default && now.MsSince(backlogs.LastAt) <= Disturbances.SettleMs;
+        var excuse = world.Damage.ExcuseForAll
+            .Or(disturbances.ExcuseSince(now))
+            .Or(Excuse.Backlog.If(hasBacklog));
+        world.Promises.Count(ConnectionsStayOpen.PromiseId, excuse);
+        world.Promises.Count(ResponsesArePrompt.PromiseId, excuse);
+        world.Promises.Count(ChangesHaveCauses.PromiseId, excuse);
+
+        var passedMs = Instant.Min(now, _workEnd).MsSince(_countedUntil);
+        _countedUntil = _countedUntil.PlusMs(passedMs);
+        world.Promises.Count(PromiseTally.WorkloadMs, excuse, passedMs);
+        if (cluster.Machines.Count > 1)
+        {
+            world.Promises.Count(PromiseTally.ClusterWorkloadMs, excuse, passedMs);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Sim.Runs;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>Records when the disks of each node have refused an operation.</summary>
+internal sealed class DiskFailures(Cluster cluster, Disturbances disturbances) : IDiskWatcher
+{
+    /// <summary>Shorter locks of a virus scanner are among the ordinary delays of a disk.</summary>
+    private const long LockedMsMax = 200;
+
+    private readonly Dictionary<NodeId, Instant> _failedAt = [];
+    private readonly Dictionary<SimDisk, int> _failedMounts = [];
+    private readonly Dictionary<(SimDisk, string), Instant> _lockedSince = [];
+
+    public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
+    {
+        if (status is IoStatus.Failed or IoStatus.NoSpace)
+        {
+            _failedAt[disk.Node] = world.Now;
+            _failedMounts[disk] = disk.Mounts;
+        }
+        if (status == IoStatus.InUse)
+        {
+            _lockedSince.TryAdd((disk, request.Path), world.Now);
+            if (world.Now.MsSince(_lockedSince[(disk, request.Path)]) > LockedMsMax)
+            {
+                disturbances.Trouble(disk.Node, world.Now);
+            }
+        }
+        else if (_lockedSince.Count > 0)
+        {
+            _lockedSince.Remove((disk, request.Path));
+        }
+    }
+
+    /// <summary>A broker remembers a failed sync until the volume is mounted again.</summary>
+    public bool HasFailedOnThisMount(NodeId node) => cluster.World.Node(node).Disks
+        .Any(disk => _failedMounts.TryGetValue(disk, out var mounts) && mounts == disk.Mounts);
+
+    public bool HasFailedSince(NodeId node, Instant since) =>
+        _failedAt.TryGetValue(node, out var time) && time >= since;
+
+    /// <summary>Whether a failure has left a log or a log directory of the node offline until now.</summary>
+    public bool IsAnyOffline(NodeId node) => _failedAt.ContainsKey(node)
+        && (cluster.Machine(node.Value).Running is not { } running
+            || running.Directories.Any(static directory => directory.IsOffline)
+            || running.Partitions.All.Any(static replica => replica.Log.IsOffline));
+}

@@ -1,0 +1,115 @@
+using System;
+using System.Collections.Generic;
+using Testbed.Foundation;
+using Testbed.Node.Quorum;
+using Testbed.Sim;
+using Testbed.Sim.Faults;
+using Testbed.Sim.Oracles;
+using Testbed.Sim.Plans;
+using Testbed.Sim.Runs;
+using Xunit;
+
+namespace Testbed.Tests.Sim.Oracles;
+
+/// <summary>An excuse follows what has happened in a run, and is no wider than that.</summary>
+public sealed class ExcuseTests
+{
+    private static readonly TopicPartition History = new("history", 0);
+
+    [Fact]
+    public void Tiny_writes_excuse_nothing_while_the_log_keeps_up()
+    {
+        var tally = Run(WithTinyWrites(pauseMsMax: 200, burstRecords: 0)).Promises;
+        Assert.Equal(0, tally.Of(PromiseTally.WorkloadMs, Excuse.Backlog));
+        Assert.True(tally.Of(PromiseTally.WorkloadMs) > 1_500);
+    }
+
+    [Fact]
+    public void A_log_that_falls_behind_its_producers_has_a_backlog()
+    {
+        var plan = WithTinyWrites(pauseMsMax: 5, burstRecords: 40);
+        var slowSyncs = plan.Disk.SyncDelay with { SlowOneIn = 10 };
+        var tally = Run(plan with { Disk = plan.Disk with { SyncDelay = slowSyncs } }).Promises;
+        Assert.True(tally.Of(PromiseTally.WorkloadMs, Excuse.Backlog) > 0);
+    }
+
+    [Fact]
+    public void A_pause_excuses_the_timing_only_until_the_cluster_has_settled()
+    {
+        var plan = SmallPlan.With(new Pause(SmallPlan.Broker, 500) { Id = 1, AtMs = 2_000 });
+        var tally = Run(plan with { IsStrict = true, DurationMs = 10_000 }).Promises;
+        Assert.InRange(tally.Of(PromiseTally.WorkloadMs, Excuse.Fault), 3_500, 4_500);
+        Assert.InRange(tally.Of(PromiseTally.WorkloadMs), 5_500, 6_500);
+    }
+
+    [Fact]
+    public void Damage_to_one_file_excuses_only_its_partition()
+    {
+        var world = Run(SmallPlan.With());
+        var disk = world.Node(new NodeId(SmallPlan.Broker)).Disks[0];
+        world.Damage.Add(disk, world.Now, DamageKind.OneBit, $"{History}/00000000000000000000.log");
+        Assert.Equal(Excuse.Damage, world.Damage.ExcuseFor(History));
+        Assert.Equal(Excuse.None, world.Damage.ExcuseFor(new TopicPartition(History.Topic, 1)));
+        Assert.Equal(Excuse.None, world.Damage.ExcuseForMetadata);
+
+        world.Damage.Add(disk, world.Now, DamageKind.OneBit, $"{MetadataQuorum.Directory}/quorum-state");
+        Assert.Equal(Excuse.Damage, world.Damage.ExcuseForMetadata);
+        Assert.Equal(Excuse.Damage, world.Damage.ExcuseFor(new TopicPartition(History.Topic, 1)));
+    }
+
+    [Fact]
+    public void A_loss_of_unsynced_records_spares_the_metadata()
+    {
+        var world = Run(SmallPlan.With());
+        world.Damage.Add(world.Node(new NodeId(SmallPlan.Broker)).Disks[0], world.Now, DamageKind.Unsynced);
+        Assert.Equal(Excuse.Damage, world.Damage.ExcuseFor(History));
+        Assert.Equal(Excuse.None, world.Damage.ExcuseForMetadata);
+    }
+
+    [Fact]
+    public void A_power_cut_is_no_damage_if_all_topics_sync()
+    {
+        var plan = SmallPlan.With(new PowerCut(SmallPlan.Broker, 100) { Id = 1, AtMs = 1_500 });
+        var world = Run(plan with { Promises = PromiseScope.Safety });
+        Assert.Equal(1, world.Trace.Marks["fault.power-cut"]);
+        Assert.False(world.Damage.IsAny);
+    }
+
+    [Fact]
+    public void The_models_of_the_coordinators_also_judge_orderly_clients()
+    {
+        var plan = SmallPlan.With() with { IsStrict = true };
+        var member = new GroupMemberPlan { Id = 501, Topic = History.Topic, Group = "readers" };
+        var world = Run(plan with { Clients = [.. plan.Clients, member] });
+        Assert.NotNull(world.Trace.NewCoordinatorWatcher);
+    }
+
+    private static Plan WithTinyWrites(long pauseMsMax, int burstRecords)
+    {
+        var producer = new ProducerPlan
+        {
+            Id = SmallPlan.Producer,
+            Topic = History.Topic,
+            PauseMsMax = pauseMsMax,
+            BurstRecords = burstRecords,
+            LingerMs = 0,
+        };
+        return SmallPlan.With() with
+        {
+            IsStrict = true,
+            Knobs = new SortedDictionary<string, long>(StringComparer.Ordinal)
+            {
+                ["batchesPerWrite"] = 1,
+                ["segmentOffsets"] = 8,
+            },
+            Clients = [producer, producer with { Id = 102 }, producer with { Id = 103 }],
+        };
+    }
+
+    private static World Run(Plan plan)
+    {
+        var run = new PlanRun(plan);
+        Assert.Null(run.Run().Violation);
+        return run.World;
+    }
+}
