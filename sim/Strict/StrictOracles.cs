@@ -104,7 +104,6 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
             RequestsTakeTurns.Check(_world, call, _open);
             _open.Add(call);
             Disturbances.OnRequest(call);
-            _backlogs.OnRequest(call);
             LeadersTakeRecords.OnRequest(call);
             _voters.OnRequest(call);
             _quorum.OnRequest(call);

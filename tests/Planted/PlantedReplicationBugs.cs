@@ -57,7 +57,7 @@ internal static class PlantedReplicationBugs
         ]) { Replicas = Most },
 
         // A broker that lost unsynced records leads again because it was the last ISR member (KIP-966).
-        new("unclean-stop-forgotten", ["I10", "I1", "I2", "lost-write", "T1"], [
+        new("unclean-stop-forgotten", ["I10"], [
             new(
                 "engine/Node/Controller/Brokers/BrokerRegistration.cs",
                 "&& request.PreviousBrokerEpoch >= 0",
@@ -181,7 +181,7 @@ internal static class PlantedReplicationBugs
         ]) { Replicas = Most },
 
         // The leader treats an ISR change that the controller has not answered as accepted.
-        new("unanswered-isr-change-applied", ["V3", "I2", "I5"], [
+        new("unanswered-isr-change-applied", ["V3"], [
             new(
                 "engine/Node/Followers/IsrReports.cs",
                 "if (!change.IsCurrent)",

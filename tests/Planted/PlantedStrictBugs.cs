@@ -121,6 +121,38 @@ internal static class PlantedStrictBugs
                 "true"),
         ]) { Replicas = 3 },
 
+        // A leader refuses records while any replica is out of sync. The fault that causes that is no excuse.
+        new("leader-needs-all-replicas", ["E1"], [
+            new(
+                "engine/Node/Requests/Producing/ProduceHandler.cs",
+                "attempt.Acks == -1 && !partition.HasEnoughInSync",
+                "partition.Leading!.Assignment is var it && it.Isr.Count < it.Replicas.Count"),
+        ]) { Replicas = 3 },
+
+        // A broker keeps a replica that a reassignment has taken from it.
+        new("unassigned-replica-kept", ["V4"], [
+            new("engine/Node/Placement/PartitionLifecycle.cs", "await RemoveUnassigned(now);", ""),
+        ]) { Replicas = 3 },
+
+        // A fetch at the first offset of a log is out of range.
+        new("first-offset-out-of-range", ["F6"], [
+            new(
+                "engine/Node/Requests/Fetching/FetchReading.cs",
+                "&& !IsInRange(partition, part.Spec)",
+                """
+                && (!IsInRange(partition, part.Spec)
+                    || part.Spec.FetchOffset is > 0 and var at && at == partition.Log.StartOffset.Value)
+                """),
+        ]),
+
+        // The quorum's leader serves its log to an observer of another cluster.
+        new("foreign-observer-served", ["K13"], [
+            new(
+                "engine/Node/Quorum/Raft/Rules/CallRules.cs",
+                "if (call.ClusterId != clusterId)",
+                "if (call.ClusterId != clusterId && call is not FetchCall)"),
+        ]) { Replicas = 3 },
+
         // A voter that returns from a partition can depose a healthy leader.
         new("pre-vote-despite-leader", ["K16"], [
             new("engine/Node/Quorum/Raft/Rules/VoteRules.cs", "!hasLiveLeader && isUpToDate", "isUpToDate"),

@@ -157,6 +157,7 @@ public class WorldTests
         Assert.False(world.RunForMs(100));
         Assert.Equal(new Instant(70_000), world.Violation!.Time);
         Assert.Equal(Two, world.Violation.Node);
+        Assert.Equal(WorldPromises.NoException, world.Violation.Promise.Id);
         Assert.Equal("unhandled exception: no such thing", world.Violation.Promise.Words);
         Assert.IsType<InvalidOperationException>(world.Error);
         Assert.False(world.Step());
@@ -184,6 +185,7 @@ public class WorldTests
             shard.Post(again, 0);
         });
         Assert.False(world.RunForMs(1));
+        Assert.Equal(WorldPromises.TimeGoesOn, world.Violation?.Promise.Id);
         Assert.Contains("virtual time is stuck", world.Violation!.Promise.Words);
     }
 

@@ -4,7 +4,6 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Controller;
 using Testbed.Sim.Runs;
-using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
 
@@ -41,16 +40,6 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
         else if (happened is LogWritten written)
         {
             OnWritten(node, written);
-        }
-    }
-
-    /// <summary>A follower that waits for more bytes holds back the records that its leader has.</summary>
-    public void OnRequest(ServedCall call)
-    {
-        if (call.Request is FetchRequest { MinBytes: > 1 } && cluster.Has(call.Sender)
-            && cluster.Machine(call.Sender.Value).Setting("replica.fetch.min.bytes", 1) > 1)
-        {
-            Spread(call.Sender);
         }
     }
 

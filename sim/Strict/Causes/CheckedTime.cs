@@ -4,8 +4,8 @@ using Testbed.Sim.Runs;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Counts the time in which a timeout, a late response or a needless failover would fail the run, and the
-/// excuses of all other time.
+/// Counts the workload's time in which a timeout, a late response or a needless failover would fail the run,
+/// and the excuses of its other time.
 /// </summary>
 internal sealed class CheckedTime(Cluster cluster, Disturbances disturbances, Backlogs backlogs)
 {
@@ -15,6 +15,10 @@ internal sealed class CheckedTime(Cluster cluster, Disturbances disturbances, Ba
     public void Look()
     {
         var (world, now) = (cluster.World, cluster.World.Now);
+        if (_countedUntil >= _workEnd)
+        {
+            return;
+        }
         var hasBacklog = backlogs.LastAt != default && now.MsSince(backlogs.LastAt) <= Disturbances.SettleMs;
         var excuse = world.Damage.ExcuseForAll
             .Or(disturbances.ExcuseSince(now))

@@ -21,6 +21,9 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
     private const long LookEveryMs = 250;
     private const long LimitMs = 3_000;
 
+    /// <summary>A broker opens so many new logs well within the limit.</summary>
+    private const int FewLogs = 8;
+
     /// <summary>
     /// A node keeps two snapshots. It may also have the one of its format, and one that it has just written.
     /// </summary>
@@ -76,7 +79,8 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
                     }
                     if (OfReplica(topic, partition, id) is { } state)
                     {
-                        yield return ($"replica {id} of {name} {state}", LimitMs);
+                        var progress = string.Concat(partition.Replicas.Select(it => Opening(it, image)));
+                        yield return ($"replica {id} of {name} {state}{progress}", LimitMs);
                     }
                 }
                 if (partition.Replicas[0] is var first && first != partition.Leader.Value
@@ -145,6 +149,14 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
         && Find(partition.Leader.Value, topic, partition)?.Leading is { } leading
         && leading.Followers.FirstOrDefault(it => it.Broker == id) is { CompactedEnd: var known }
         && known < own.CompactedEnd ? known : null;
+
+    /// <summary>A broker gives its replicas their roles once it has opened all new logs.</summary>
+    private string Opening(int node, MetadataImage image)
+    {
+        var left = image.Topics.Sum(topic =>
+            topic.Partitions.Count(it => it.Replicas.Contains(node) && Find(node, topic, it) is null));
+        return left > FewLogs ? $", while node {node} has {left} logs left to open" : "";
+    }
 
     private Partition? Find(int node, TopicImage topic, PartitionImage partition) =>
         cluster.Machine(node).Running?.Partitions.Find(topic.Id, partition.Index);

@@ -77,7 +77,7 @@ internal sealed class VotersAreAsked(Cluster cluster, Disturbances disturbances)
                 : _doneAt.GetValueOrDefault(change) >= call.BeganAt;
             Require(isDone, call.Node, $"{call} succeeds, but no leader {change}");
         }
-        else if ((change is not null || response is DescribeQuorumResponse)
+        else if ((change is not null || DescribesQuorum(call))
             && !(call.Errors is [ErrorCode.NotController, ..] && call.Exchange.Policy.IsOfController
                 && call.Server.Running?.Quorum?.Leader != call.Node)
             && _changedAt.PlusMs(Disturbances.SettleMs / 3) < call.BeganAt
@@ -114,6 +114,13 @@ internal sealed class VotersAreAsked(Cluster cluster, Disturbances disturbances)
             static it => it is { Feature: Features.KraftVersion, MaxVersionLevel: 1 }) => Upgrade,
         _ => null,
     };
+
+    private static bool DescribesQuorum(ServedCall call) =>
+        call.Request is DescribeQuorumRequest
+        {
+            Topics: [{ TopicName: MetadataQuorum.Topic, Partitions: [{ PartitionIndex: 0 }] }],
+        }
+        && !call.Errors.Contains(ErrorCode.ClusterAuthorizationFailed);
 
     private bool FitsVoters(ServedCall call, IResponse response)
     {

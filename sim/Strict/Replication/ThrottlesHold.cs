@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Linq;
 using Testbed.Foundation;
@@ -12,7 +13,7 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Checks that a replica outside the ISR is not copied faster than the throttle of its leader or its own
-/// allows (KIP-73). It covers topics that throttle all replicas, between two changes of the metadata.
+/// allows (KIP-73). It covers topics that throttle all replicas.
 /// </summary>
 internal sealed class ThrottlesHold(Cluster cluster, Disturbances disturbances)
 {
@@ -41,39 +42,45 @@ internal sealed class ThrottlesHold(Cluster cluster, Disturbances disturbances)
             return;
         }
         var bytes = fetched.Responses.Sum(topic => ThrottledBytes(call, image, topic, side));
-        if (bytes == 0
-            || image.Configs(new ConfigResource(ConfigResourceType.Broker, $"{machine.Node.Id}"))
-                .Find($"{side}.replication.throttled.rate") is not { } rate)
+        var configs = image.Configs(new ConfigResource(ConfigResourceType.Broker, $"{machine.Node.Id}"));
+        if (bytes == 0 || configs.Find($"{side}.replication.throttled.rate") is not { } text)
         {
             return;
         }
         var (key, now) = ((call.Node, call.Sender, side), cluster.World.Now);
         cluster.World.Trace.Mark(call.Node, "replica-throttled");
-        if (!_transfers.TryGetValue(key, out var sum)
-            || !cluster.World.Promises.Judges(PromiseId, ExcuseFor(call, machine, sum, image)))
+        if (!_transfers.TryGetValue(key, out var last)
+            || !cluster.World.Promises.Judges(PromiseId, ExcuseFor(call, machine, last, configs)))
         {
-            // This fetch does not count, because it may have begun before the throttle.
-            _transfers[key] = new Transfer(image.AppliedEnd, now, 0);
+            _transfers[key] = new Transfer(configs, image.AppliedEnd, now, 0);
             return;
         }
-        var bytesPerSecond = sum.Bytes * 1_000 / (now.MsSince(sum.Since) + BurstMs);
-        if (bytesPerSecond > long.Parse(rate, CultureInfo.InvariantCulture))
+        var rate = long.Parse(text, CultureInfo.InvariantCulture);
+        var unpaid = long.Max(0, last.UnpaidBytes - (long)((double)rate * now.MsSince(last.At) / 1_000));
+        if (unpaid * 1_000 / BurstMs > rate)
         {
-            var words = $"follower {call.Sender} has got {sum.Bytes} bytes since {sum.Since} and gets more, "
+            var words = $"follower {call.Sender} is {unpaid} bytes ahead of its allowance and gets more, "
                 + $"although the {side}'s throttle is {rate} bytes per second";
             cluster.World.Fail(new BrokenPromise(PromiseId, words), machine.Node.Id);
         }
-        _transfers[key] = sum with { Bytes = sum.Bytes + bytes };
+
+        // After a change of the metadata, this fetch may have begun before its replicas were throttled.
+        var charged = last.Metadata == image.AppliedEnd ? bytes : 0;
+        _transfers[key] = new Transfer(configs, image.AppliedEnd, now, unpaid + charged);
     }
 
     /// <summary>A new process has a new allowance, and a follower counts only what has reached it.</summary>
-    private Excuse ExcuseFor(ServedCall call, BrokerMachine machine, Transfer sum, MetadataImage image)
+    private Excuse ExcuseFor(
+        ServedCall call,
+        BrokerMachine machine,
+        Transfer last,
+        ImmutableSortedDictionary<string, string> configs)
     {
         var mayLoseResponse =
-            disturbances.HinderedUntil >= sum.Since || disturbances.TroubledUntil(call.Node) >= sum.Since;
-        var isHit = disturbances.TroubledUntil(machine.Node.Id) >= sum.Since
+            disturbances.HinderedUntil >= last.At || disturbances.TroubledUntil(call.Node) >= last.At;
+        var isHit = disturbances.TroubledUntil(machine.Node.Id) >= last.At
             || (machine != call.Server && mayLoseResponse);
-        return Excuse.Fault.If(isHit).Or(Excuse.Change.If(sum.Metadata != image.AppliedEnd));
+        return Excuse.Fault.If(isHit).Or(Excuse.Change.If(!ReferenceEquals(last.Configs, configs)));
     }
 
     private static int ThrottledBytes(
@@ -86,5 +93,7 @@ internal sealed class ThrottlesHold(Cluster cluster, Disturbances disturbances)
                 ? part.Records.SizeBytes
                 : 0);
 
-    private sealed record Transfer(Offset Metadata, Instant Since, long Bytes);
+    /// <summary>The last throttled fetch, and the bytes that the time until then has not paid for.</summary>
+    private sealed record Transfer(
+        ImmutableSortedDictionary<string, string> Configs, Offset Metadata, Instant At, long UnpaidBytes);
 }
