@@ -120,7 +120,11 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
             var poll = await _consumer.Poll(PollMs);
             if (poll.Error == ErrorCode.FencedInstanceId)
             {
-                _instance = client.Expected.IsWorkTime ? _instance : null;
+                if (!client.Expected.IsWorkTime)
+                {
+                    _instance = null;
+                    client.Shard.Trace.Mark("client.instance-given-up");
+                }
                 return;
             }
             if (poll is { Records.Count: > 0, Partition: { } partition } && IsJudged(partition))

@@ -20,16 +20,22 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
     /// <summary>Finds an outdated quotation at once, without compiling anything.</summary>
     [Fact]
     public void Every_edit_quotes_text_that_occurs_once() => Assert.All(
-        PlantedBugs.Names.Cast<object[]>().SelectMany(static row => PlantedBugs.Find((string)row[0]).Edits),
+        PlantedBugs.All.SelectMany(static bug => bug.Edits),
         static edit => Assert.Equal(
             2, File.ReadAllText(Path.Combine(RepositoryFolder.Root, edit.File)).Split(edit.Before).Length));
+
+    /// <summary>A plan without a bug could stop reaching its case, and no test would notice.</summary>
+    [Fact]
+    public void Each_saved_plan_is_the_witness_of_one_bug() => Assert.Equal(
+        PlantedBugs.All.Select(static bug => bug.Name).Order(),
+        Directory.GetFiles(PlantedBug.WitnessFolder).Select(Path.GetFileNameWithoutExtension).Order());
 
     [Theory]
     [InlineData("sync-removed")]
     public Task A_bug_that_shows_often_is_found_replayed_and_shrunk(string name) => Find(name);
 
     [LongTheory]
-    [MemberData(nameof(PlantedBugs.Names), MemberType = typeof(PlantedBugs))]
+    [MemberData(nameof(PlantedBugs.SearchedNames), MemberType = typeof(PlantedBugs))]
     public Task Every_bug_is_found_replayed_and_shrunk(string name) => Find(name);
 
     /// <summary>These bugs need rare faults, which the default mix of plans must keep drawing.</summary>

@@ -14,13 +14,14 @@ internal static class PlantedBugs
     private const string LogWriter = "engine/Log/Writing/LogWriter.cs";
     private const string TopicSettings = "engine/Node/Settings/TopicSettings.cs";
 
-    public static TheoryData<string> Names => NamesOf(All);
+    /// <summary>A sweep needs too many seeds to find an undone fix again.</summary>
+    public static TheoryData<string> SearchedNames => NamesOf([.. OfBroker, .. OfCluster]);
 
-    public static TheoryData<string> BrokerNames => NamesOf(OfBroker);
+    public static TheoryData<string> BrokerNames => NamesOf([.. OfBroker, .. UndoneFixes.All]);
 
     public static TheoryData<string> ClusterNames => NamesOf(OfCluster);
 
-    public static IReadOnlyList<PlantedBug> All => [.. OfBroker, .. OfCluster];
+    public static IReadOnlyList<PlantedBug> All => [.. OfBroker, .. OfCluster, .. UndoneFixes.All];
 
     private static IReadOnlyList<PlantedBug> OfCluster =>
     [

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Testbed.Tests.Planted;
 
-/// <summary>The witnesses of the bugs that a single broker can have.</summary>
+/// <summary>The witnesses of the bugs that a single broker can have, and of undone fixes.</summary>
 public sealed class WitnessTests(ITestOutputHelper output)
 {
     [Theory]

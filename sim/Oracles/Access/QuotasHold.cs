@@ -32,7 +32,7 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
     private readonly ThrottleCeiling _ceiling = new();
 
     /// <summary>The end of the last throttle time of the ordinary clients.</summary>
-    public Instant AppThrottledUntil { get; private set; }
+    public Instant AppThrottledUntil { get; set; }
 
     AppendEvents IOracle.Reads => AppendEvents.None;
 

@@ -55,10 +55,16 @@ internal sealed class LogBench : ILogListener
 
     public void Crash(CrashKind kind)
     {
-        World.Crash(Node, kind);
+        Restart(kind);
+        Open();
+    }
+
+    /// <summary>Crashes and restarts the node, without opening the log.</summary>
+    public void Restart(CrashKind kind, CrashDamage damage = CrashDamage.Drawn)
+    {
+        World.Crash(Node, kind, damage);
         World.Restart(Node);
         World.RunForMs(1);
-        Open();
     }
 
     /// <summary>Opens the log once more, with nothing gone.</summary>
@@ -106,6 +112,15 @@ internal sealed class LogBench : ILogListener
             _builder.Append(value.Length, OptionalBytes.Null, Encoding.UTF8.GetBytes(value));
         }
         return AppendBuilt(epoch);
+    }
+
+    /// <summary>Appends a record whose value is its key, and waits until it is written.</summary>
+    public void AppendKeyed(string key, int epoch)
+    {
+        _builder.Begin(RecordBatchOptions.Default);
+        _builder.Append(1, Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(key));
+        AppendBuilt(epoch);
+        Settle();
     }
 
     /// <summary>Appends the marker that aborts this producer's transaction.</summary>

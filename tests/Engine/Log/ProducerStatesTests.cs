@@ -1,6 +1,7 @@
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Wire.Records;
 using Xunit;
 
 namespace Testbed.Tests.Engine.Log;
@@ -124,6 +125,18 @@ public sealed class ProducerStatesTests
         Assert.Equal(SequenceVerdictKind.Duplicate, below.CanAppend(Batch(0, 0, 3)).Kind);
         Assert.Equal(SequenceVerdictKind.Append, below.CanAppend(Batch(0, 3, 2)).Kind);
         Assert.Equal(1, _states.Below(new Offset(3), _now).Count);
+    }
+
+    /// <summary>A truncation rebuilds the state, and the high watermark need not move again.</summary>
+    [Fact]
+    public void A_marker_below_the_high_watermark_does_not_hold_back_the_last_stable_offset()
+    {
+        var (states, id) = (new ProducerStates(), new ProducerId(7));
+        states.OnAppended(new(id, 0, 0, 0), new Offset(3), new Offset(4), 1, default, isTransactional: true);
+        states.OnMarker(id, 0, ControlRecordType.Commit, 0, new Offset(4), 1, default);
+
+        Assert.Equal(3, states.LastStableOffset(new Offset(4)).Value);
+        Assert.Equal(5, states.LastStableOffset(new Offset(5)).Value);
     }
 
     private void Add(long id, int sequence)

@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using Testbed.Node.Metadata;
 using Testbed.Sim;
 using Testbed.Wire.Messages;
 using Xunit;
@@ -88,6 +89,19 @@ public sealed class MetadataDirectoryTests
 
         Assert.Contains("it is empty, although data has partitions", bench.Outcome!.Value.Problem);
         Assert.True(Has(bench.Machine.Disks[0], "t-0/"));
+    }
+
+    /// <summary>A broker can register and die before its metadata log has a record.</summary>
+    [Fact]
+    public void An_empty_metadata_log_is_no_obstacle_before_the_first_partition()
+    {
+        var bench = new NodeBench(1);
+        bench.World.Damage.Add(bench.Machine.Disks[0], bench.World.Now);
+        Assert.True(Has(bench.Machine.Disks[0], IncarnationFile.FileName));
+
+        bench.Crash(CrashKind.Process, static machine => machine.Disks[0].Replace(Log, []));
+
+        Assert.Null(bench.Outcome!.Value.Problem);
     }
 
     private static NodeBench WithRecord(params string[] settings)

@@ -1,7 +1,10 @@
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Tests.Engine.Wire.Records;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
+using Testbed.Wire.Records;
 using Xunit;
 
 namespace Testbed.Tests.Engine.Node;
@@ -122,6 +125,31 @@ public sealed class ProduceTests
         Assert.InRange(_bench.World.Now.MsSince(before), 5_000, 5_100);
         _bench.RunForMs(20_000);
         Assert.Equal(1, End(other));
+    }
+
+    /// <summary>The producer would split a rejected batch, and the pieces would be duplicates.</summary>
+    [Fact]
+    public void A_stored_batch_is_recognized_although_it_exceeds_a_lowered_limit()
+    {
+        var bench = new NodeBench(1);
+        var client = bench.Connect();
+        bench.CreateTopic(client, "t");
+        var options = RecordBatchOptions.Default with { ProducerId = 7, ProducerEpoch = 0, BaseSequence = 0 };
+        var batch = Batches.Of(options, new SampleRecord(bench.ClientWallMs, "k", new string('x', 500)));
+        Assert.Equal((ErrorCode.None, 0), Send());
+
+        Assert.Equal(ErrorCode.None, bench.Alter(ConfigResourceType.Topic, "t", "max.message.bytes=200"));
+
+        Assert.Equal(ErrorCode.MessageTooLarge, bench.Write("t", new string('x', 500)));
+        Assert.Equal((ErrorCode.None, 0), Send());
+
+        (ErrorCode, long) Send()
+        {
+            var request = bench.Produce("t", "");
+            request.TopicData[0].PartitionData[0].Records = RecordData.Copied(batch);
+            var result = bench.Ask<ProduceResponse>(client, request, 9).Responses[0].PartitionResponses[0];
+            return (result.ErrorCode, result.BaseOffset);
+        }
     }
 
     private long End(RawClient client) =>

@@ -23,6 +23,8 @@ internal sealed class RawClient : IConnectionHost, IConnectionSink
     /// <summary>Answers in the order they came, without their length.</summary>
     public List<byte[]> Answers { get; } = [];
 
+    public string ClientId { get; set; } = "raw";
+
     public bool IsOpen => _connection is not null && Closed is null;
 
     public long UnsentBytes => _connection!.UnsentBytes;
@@ -87,8 +89,8 @@ internal sealed class RawClient : IConnectionHost, IConnectionSink
     public void Send(IRequest request, short version, int correlationId)
     {
         var writer = new WireWriter(_shard.Buffers);
-        RequestFrame.Write(
-            writer, new RequestHeader { CorrelationId = correlationId, ClientId = "raw" }, request, version);
+        var header = new RequestHeader { CorrelationId = correlationId, ClientId = ClientId };
+        RequestFrame.Write(writer, header, request, version);
         Send(writer.Written.ToArray());
         writer.Release();
     }

@@ -217,12 +217,55 @@ public sealed class ReplicaMoveTests
         Assert.Equal(ErrorCode.ReplicaNotAvailable, Move(bench, client, "one", partition: 7));
     }
 
+    [Fact]
+    public void Two_requests_that_wait_for_a_third_begin_one_move()
+    {
+        var bench = Bench(out var client, "replica.alter.log.dirs.io.max.bytes.per.second=10");
+        var (from, to) = PlacesOf(bench);
+        ProduceSome(bench, client, 100);
+        HoldAcceptance(bench, to);
+        bench.Connect().Send(MoveOf("t", 0, from), 2, 0);
+        bench.RunForMs(100);
+        bench.Connect().Send(MoveOf("t", 0, to), 2, 0);
+        bench.Connect().Send(MoveOf("t", 0, to), 2, 0);
+
+        bench.RunForMs(HeldRequest.HoldMs + 1_000);
+
+        var copies = Disk(bench, to).FilePaths().Select(static path => path.Split('/')[0]).Distinct();
+        Assert.Single(copies, static directory => directory.Contains("-future"));
+    }
+
+    [Fact]
+    public void A_stop_waits_for_a_move_that_is_being_accepted()
+    {
+        var bench = Bench(out var client);
+        var (_, to) = PlacesOf(bench);
+        ProduceSome(bench, client, 5);
+        HoldAcceptance(bench, to);
+
+        bench.Stop();
+
+        var watched = new WatchedRequests();
+        Disk(bench, to).Faults = watched;
+        bench.RunForMs(2 * HeldRequest.HoldMs);
+        Assert.Empty(watched.Requests);
+    }
+
     private static NodeBench Bench(out RawClient client, params string[] settings)
     {
         var bench = new NodeBench(1, ["log.dirs=one,two", .. settings]);
         client = bench.Connect();
         bench.CreateTopic(client, "t", 1, "durability=fsync");
         return bench;
+    }
+
+    /// <summary>Requests a move, and holds the creation of its directory.</summary>
+    private static void HoldAcceptance(NodeBench bench, string to)
+    {
+        var held = new HeldRequest(static request => request.Kind == DiskRequestKind.CreateDirectory);
+        Disk(bench, to).Faults = held;
+        bench.Connect().Send(MoveOf("t", 0, to), 2, 0);
+        bench.Until(() => held.IsHit);
     }
 
     private static SimDisk Disk(NodeBench bench, string name) =>

@@ -29,15 +29,17 @@ internal sealed class ClusterBench
     /// <param name="logDirs">Of each node.</param>
     /// <param name="heartbeatMs">broker.heartbeat.interval.ms.</param>
     /// <param name="settings">More of them, as name=value; they count more than those of the bench.</param>
+    /// <param name="knobs">Null for the usual internal limits.</param>
     public ClusterBench(
         ulong seed,
         int count,
         string logDirs = "data",
         int heartbeatMs = 2_000,
-        IReadOnlyList<string>? settings = null)
+        IReadOnlyList<string>? settings = null,
+        Knobs? knobs = null)
     {
         (_logDirs, _heartbeatMs, _settings) = (logDirs, heartbeatMs, settings ?? []);
-        World = new World(seed);
+        World = new World(new WorldOptions { Seed = seed, Knobs = knobs ?? Knobs.Usual });
         Ids = [.. Enumerable.Range(1, count).Select(static id => new NodeId(id))];
         var options = new NodeOptions { DiskNames = logDirs.Split(',') };
         foreach (var id in Ids)
@@ -80,6 +82,16 @@ internal sealed class ClusterBench
     {
         _nodes.Remove(id.Value);
         World.Crash(id, kind, damage);
+    }
+
+    /// <summary>Changes one byte of a file on the first disk of a running node.</summary>
+    public void Overwrite(NodeId id, string path, long position, byte value)
+    {
+        var disk = World.Node(id).Shard!.Disks[0];
+        var opening = disk.Open(path, OpenMode.Existing);
+        Until(() => opening.IsCompleted);
+        var writing = disk.Write(opening.Result.File!, position, [new[] { value }]);
+        Until(() => writing.IsCompleted);
     }
 
     /// <summary>Neither hears of the other.</summary>

@@ -57,7 +57,7 @@ public sealed class ForgottenTopicTests
     {
         var consumer = NewConsumer(_bench.Cluster);
         _bench.Do(() => consumer.Assign([One, Other]));
-        Assert.Equal(3, Read(consumer, 3));
+        Assert.Equal(3, Read(consumer, 3, polls: 10));
     }
 
     private void Remake()

@@ -50,9 +50,18 @@ public sealed class KRaftVersionTests
         Assert.DoesNotContain(Quorum().CurrentVoters, static voter => voter.ReplicaDirectoryId.IsZero);
     }
 
-    private ErrorCode Raise()
+    [Fact]
+    public void A_request_for_version_0_keeps_the_voters_static()
     {
-        var update = new UpdateFeaturesRequestFeatureUpdateKey { Feature = Feature, MaxVersionLevel = 1 };
+        Assert.Equal(ErrorCode.None, Raise(level: 0));
+        _bench.World.RunForMs(1_000);
+
+        Assert.Equal(0, LevelAt(_bench.Controller));
+    }
+
+    private ErrorCode Raise(short level = 1)
+    {
+        var update = new UpdateFeaturesRequestFeatureUpdateKey { Feature = Feature, MaxVersionLevel = level };
         var request = new UpdateFeaturesRequest { FeatureUpdates = [update], TimeoutMs = 5_000 };
         return _bench.Ask<UpdateFeaturesResponse>(_bench.Ids[0], BrokerPort, request, version: 2)!.ErrorCode;
     }

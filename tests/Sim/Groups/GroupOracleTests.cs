@@ -79,6 +79,7 @@ public sealed class GroupOracleTests
 
     [Theory]
     [InlineData(Generation, true, null)]
+    [InlineData(Generation + 1, true, null)]    // members learn of it before its assignment is written
     [InlineData(Generation - 1, true, "G4")]
     [InlineData(Generation, false, "G4")]
     public void Only_members_of_the_generation_commit(int generation, bool isMember, string? expected)

@@ -176,6 +176,22 @@ public sealed class DiskOracleTests
         _node.AssertBroken("P3");
     }
 
+    [Theory]
+    [InlineData(IoStatus.NoSpace, null)]
+    [InlineData(IoStatus.Failed, "S4")]
+    public void A_move_that_finds_no_room_does_not_fail_its_directory(IoStatus status, string? broken)
+    {
+        var file = _node.Open(Segment);
+        _node.Bench.Wait(_node.Disk.CreateDirectory("u-0.id-future"));
+        var copy = _node.Open("u-0.id-future/00000000000000000000.log");
+        _node.Bench.Device.Faults = FaultOn.Once(DiskRequestKind.Write, new DiskFault(status));
+        _node.Finish(_node.Disk.Write(copy, 0, [TinyBatch.Make(0)]));
+
+        _node.Finish(_node.Disk.Write(file, 0, [TinyBatch.Make(0)]));
+
+        _node.AssertBroken(broken);
+    }
+
     private void Replace(string name, bool isSynced, string text = "text") =>
         _node.Replace(name, text, isSynced);
 

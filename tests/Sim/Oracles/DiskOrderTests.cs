@@ -73,4 +73,36 @@ public sealed class DiskOrderTests
             return operation.Result;
         }
     }
+
+    /// <summary>The next process syncs the directory together with its first segment.</summary>
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, "S11")]
+    public void A_topic_id_that_a_killed_process_renamed_is_durable_at_the_first_write(
+        bool isSynced, string? broken)
+    {
+        _node.Bench.Wait(_node.Disk.CreateDirectory("t-1"));
+        _node.Bench.SyncDirectory();
+
+        // A rename that a crash interrupts takes effect by chance.
+        for (var attempts = 0; _node.Bench.Text("t-1/partition.metadata") is null; attempts++)
+        {
+            Assert.InRange(attempts, 0, 50);
+            var draft = _node.Bench.Open("t-1/partition.metadata.tmp");
+            _node.Bench.Write(draft, 0, "version: 0\ntopic_id: AAAAAAAAAAAAAAAAAAAAKQ");
+            _node.Bench.Sync(draft);
+            _ = _node.Disk.Rename("t-1/partition.metadata.tmp", "t-1/partition.metadata");
+            _node.Bench.Crash(CrashKind.Process);
+        }
+        var file = _node.Bench.Open($"t-1/{Segment}");
+        _node.AssertInnocent();
+        if (isSynced)
+        {
+            _node.Bench.SyncDirectory("t-1");
+        }
+
+        _node.Finish(_node.Disk.Write(file, 0, [TinyBatch.Make(0)]));
+
+        _node.AssertBroken(broken);
+    }
 }

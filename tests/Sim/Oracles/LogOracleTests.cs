@@ -105,6 +105,36 @@ public sealed class LogOracleTests
         AssertBroken("S8", Check(new LogOpened(Log, At(0), At(20), 0)));
     }
 
+    [Fact]
+    public void A_crash_in_a_truncation_may_take_the_synced_records_above_its_target()
+    {
+        Assert.Null(Check(new LogTruncating(Log, At(0))));
+        Assert.Null(Check(new LogOpened(Log, At(0), At(0), 0)));
+    }
+
+    [Fact]
+    public void A_crash_may_leave_an_empty_log_at_the_end_of_a_fetched_snapshot()
+    {
+        Assert.Null(Check(new LogOpened(Log, At(30), At(30), 0)));
+        AssertBroken("S8", Check(new LogOpened(Log, At(30), At(31), 0)));
+    }
+
+    /// <summary>Recovery completes the swap after a crash, and reports no end of that compaction.</summary>
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, "L4")]
+    public void A_copied_batch_may_differ_once_a_compacted_segment_is_written(bool isWritten, string? broken)
+    {
+        var follower = new NodeId(2);
+        if (isWritten)
+        {
+            Assert.Null(Check(new CleanedSegmentWritten(Log, At(0))));
+        }
+        Assert.Null(_oracle.Check(follower, new LogOpened(Log, At(0), At(0), 0)));
+
+        Assert.Equal(broken, _oracle.Check(follower, Batch(0, 10, epoch: 1, crc: 8))?.Id);
+    }
+
     private static void AssertBroken(string id, BrokenPromise? found) => Assert.Equal(id, found?.Id);
 
     private BrokenPromise? Check(ITraceEvent happened) => _oracle.Check(Node, happened);

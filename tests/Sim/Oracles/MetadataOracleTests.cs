@@ -3,7 +3,10 @@ using System.Text;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Controller;
+using Testbed.Node.Metadata;
 using Testbed.Node.Quorum;
+using Testbed.Node.Replication;
+using Testbed.Sim;
 using Testbed.Sim.Oracles;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -175,6 +178,48 @@ public sealed class MetadataOracleTests
             default,
             new QuorumStateSaved(new ElectionState(new LeaderEpoch(5), NodeId.None, vote)));
         _node.AssertBroken(expected);
+    }
+
+    /// <summary>No log was opened for the new topic, so only the role tells which topic it is.</summary>
+    [Fact]
+    public void The_leader_of_a_recreated_topic_is_not_judged_by_the_deleted_topic()
+    {
+        var (oracle, world) = (new PartitionSteps(new LogIdentities()), _node.Bench.World);
+        var image = ImageOf(new TopicRecord { Name = "t", TopicId = Topic }, Partition(1, 0, 0));
+        oracle.OnMetadata(world, One, image);
+        var (other, name) = (new NodeId(2), WatchedDisk.Partition);
+        oracle.OnTrace(world, other, default, new PartitionOpened(name, Topic, default, default));
+
+        oracle.OnTrace(world, other, default, new LeadershipBegan(name, new(2, 2), new(0), default, default));
+        _node.AssertInnocent();
+
+        oracle.OnTrace(world, other, default, new LeadershipBegan(name, Topic, new(0), default, default));
+        _node.AssertBroken("C1");
+    }
+
+    /// <summary>That disk gets no marker of a clean stop, and has no partition to lose.</summary>
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, "I10")]
+    public void A_remounted_disk_with_only_metadata_makes_no_broker_unclean(
+        bool hasOnlyMetadata, string? broken)
+    {
+        var (oracle, bench) = (new LossesAreRemembered(), new Bench(1));
+        bench.World.Trace.AddOracle(oracle);
+        bench.Device.HasOnlyMetadata = hasOnlyMetadata;
+        bench.Crash(CrashKind.Process);
+        bench.Crash(CrashKind.PowerCut);
+        var broker = Broker(1, 5);
+        broker.Fenced = true;
+        bench.Shard.Trace.Emit(new BrokerRegistering(broker.IncarnationId, PreviousEpoch: 1));
+
+        oracle.Check(bench.World, One, ImageOf(
+            new FeatureLevelRecord { Name = Features.EligibleLeaderReplicas, FeatureLevel = 1 },
+            broker,
+            new TopicRecord { Name = "t", TopicId = Topic },
+            Partition(1, 0, 0)));
+
+        Assert.Equal(broken, bench.World.Violation?.Promise.Id);
     }
 
     /// <summary>The more records, the further it is.</summary>

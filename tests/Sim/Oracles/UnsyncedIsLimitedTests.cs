@@ -48,6 +48,24 @@ public sealed class UnsyncedIsLimitedTests
         node.AssertBroken(isSynced ? null : "S10");
     }
 
+    [Fact]
+    public void A_replica_that_has_left_the_node_owes_no_sync()
+    {
+        var node = new WatchedDisk(isSyncedTopic: false, new UnsyncedLimit(long.MaxValue, 100));
+        Write(node, node.Open(Segment), 0);
+        var other = new TopicPartition("other", 0);
+        node.Bench.World.Node(Bench.Id).View =
+            new ShownPartition(new(other, "leader", default, "", default, default, default, default));
+
+        foreach (var _ in Enumerable.Range(0, 30))
+        {
+            node.Bench.World.RunForMs(200);
+            node.Emit(new LogStartMoved(other, default));
+        }
+
+        node.AssertInnocent();
+    }
+
     private static void Write(WatchedDisk node, IFile file, int offset)
     {
         node.Append(file, TinyBatch.Make(offset));

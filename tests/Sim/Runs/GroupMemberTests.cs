@@ -66,6 +66,7 @@ public sealed class GroupMemberTests
         });
 
         Assert.Null(run.Run().Violation);
+        Assert.Contains("client.instance-given-up", run.World.Trace.Marks.Keys);
     }
 
     private static IEnumerable<GroupMemberPlan> Members(string topic, bool isCooperative)

@@ -1,7 +1,4 @@
-using System.Collections.Generic;
 using System.Collections.Immutable;
-using System.Linq;
-using Testbed.Foundation;
 
 namespace Testbed.Node.Controller;
 

@@ -161,6 +161,15 @@ public sealed class BatchFilterTests
         map.Release();
     }
 
+    /// <summary>The values of its key stay until a later pass, so a consumer could miss it.</summary>
+    [Fact]
+    public void A_tombstone_above_the_mapped_end_gets_no_horizon()
+    {
+        var batch = Batches.Of(At(1000), new SampleRecord(Batches.TimeMs, "k0", null));
+
+        Assert.Equal(FilteredKind.Unchanged, Filter(batch, Ask, hasKeys: false).Kind);
+    }
+
     private static RecordBatchOptions At(long offset) =>
         RecordBatchOptions.Default with { BaseOffset = offset };
 

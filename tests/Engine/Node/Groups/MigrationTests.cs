@@ -192,6 +192,20 @@ public sealed class MigrationTests
         Assert.Equal(ErrorCode.UnknownMemberId, bench.Heartbeat(classic));
     }
 
+    [Fact]
+    public void A_consumer_that_replaces_an_instance_before_its_first_assignment_gets_partitions()
+    {
+        var bench = Bench(new GroupCoordinatorConfig { InitialDelayMs = 0 });
+        Assert.Equal(ErrorCode.None, bench.Join(instance: "i").Answer!.Error);
+
+        var upgraded = new BenchConsumer(bench, "b", "i");
+        upgraded.Beat();
+        bench.PassMs(1_000);
+        upgraded.Beat();
+
+        Assert.Equal("0,1,2,3", upgraded.Parts);
+    }
+
     private static void AssertRefused(ErrorCode expected, GroupBench bench, BenchClassic member)
     {
         var written = bench.Records.Count;

@@ -99,6 +99,21 @@ public sealed class StreamsGroupTests
         Assert.Equal([0, 1, 2, 3], entry.ActivePartitions.Single().Partitions);
     }
 
+    /// <summary>Kafka cannot load a log that has records of two types for one group.</summary>
+    [Fact]
+    public void The_record_of_a_classic_join_that_never_ended_gets_a_tombstone()
+    {
+        Settle(partitions: 1, "a");
+        _bench.PassMs(45_000);
+        _bench.Groups.Classic.Join(Id, GroupBench.Wish("", null, "t"), static _ => { });
+        _bench.PassMs(45_000);
+
+        Join("b");
+
+        var classic = _bench.Records.Where(static it => it.Key is GroupMetadataKey);
+        Assert.Equal([false, true], classic.Select(static it => it.Value is null));
+    }
+
     private void Settle(int partitions, params string[] members)
     {
         _bench.Topics.Put("t", partitions);

@@ -32,6 +32,10 @@ public sealed class QuorumWireTests
     [
         (ApiKey.Vote, new QuorumVoteResponse(Epoch, One.Node, IsGranted: true)),
         (ApiKey.Vote, new QuorumResponse(ErrorCode.FencedLeaderEpoch, Epoch, NodeId.None)),
+        (ApiKey.Vote, new QuorumVoteResponse(Epoch, One.Node, IsGranted: false)
+        {
+            LeaderAddress = new NetworkAddress("host", 9093),
+        }),
         (ApiKey.BeginQuorumEpoch, new QuorumResponse(ErrorCode.None, Epoch, One.Node)),
         (ApiKey.EndQuorumEpoch, new QuorumResponse(ErrorCode.InconsistentClusterId, Epoch, One.Node)),
         (ApiKey.Fetch, new QuorumResponse(ErrorCode.NotLeaderOrFollower, Epoch, One.Node)

@@ -163,6 +163,21 @@ public sealed class QuotaTests
         Assert.Single(node.Connect(3, SecuredNode.GuestPort));
     }
 
+    [Theory]
+    [InlineData("shares-2", false)]
+    [InlineData("reader-2", true)]
+    public void A_broker_asks_for_the_lag_of_a_share_group_without_a_quota(string clientId, bool isThrottled)
+    {
+        Set(AnyUser, "request_percentage", 0.1);
+        var client = _node.Client(ProbeDoor.Broker);
+        client.ClientId = clientId;
+
+        var responses = Enumerable.Range(0, 20).Select(
+            _ => Bench.Ask<ListOffsetsResponse>(client, new ListOffsetsRequest { ReplicaId = -1 }, 5));
+
+        Assert.Equal(isThrottled, responses.Any(static it => it.ThrottleTimeMs > 0));
+    }
+
     private (List<(long Offset, long End, int Bytes)> Results, long Ms) WriteAndRead()
     {
         var (results, began) = (new List<(long, long, int)>(), Bench.World.Now);

@@ -1,3 +1,4 @@
+using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Wire.Messages;
 using Xunit;
@@ -93,5 +94,21 @@ public sealed class UnheardBrokersTests
         _bench.Beat(2);
         Assert.Equal("2 isr 2", _bench.State());
         Assert.Equal([2], _bench.Partition().Replicas);
+    }
+
+    /// <summary>A new controller counts that broker as heard, but has run no election for it yet.</summary>
+    [Fact]
+    public void The_broker_of_the_controllers_own_process_is_elected_at_its_first_heartbeat()
+    {
+        _bench.ChangeController();
+        _bench.Register(_bench.Registration(1));
+        _bench.ChangeController();
+        var (sessions, own) = (_bench.Core.Sessions, _bench.Image.Broker(new NodeId(2))!);
+        sessions.Put(own.Id, sessions.Of(own) with { IsUnheard = false });
+        Assert.Equal(NodeId.None, _bench.Partition().Leader);
+
+        _bench.Beat(2);
+
+        Assert.Equal("2 isr 2", _bench.State());
     }
 }

@@ -1,0 +1,99 @@
+using System.Collections.Generic;
+
+namespace Testbed.Tests.Planted;
+
+/// <summary>
+/// Bugs that sweeps have found, and that no direct test reaches. Each edit undoes the fix, and the witness is
+/// the plan of the finding.
+/// </summary>
+internal static class UndoneFixes
+{
+    public static IReadOnlyList<PlantedBug> All => [.. OfEngine, .. FalseAlarms];
+
+    private static IReadOnlyList<PlantedBug> OfEngine =>
+    [
+        // The correlation id of a connection overflows instead of wrapping.
+        new("correlation-id-overflow", ["no-exception"], [
+            new(
+                "engine/Client/Connections/BrokerChannel.cs",
+                "unchecked(_nextCorrelationId + 1)",
+                "(_nextCorrelationId + 1)"),
+            new("engine/Node/Quorum/Network/PeerConnection.cs", "unchecked(_asked + 1)", "(_asked + 1)"),
+        ]),
+
+        // A follower without a fetch session always lists the same partitions first.
+        new("follower-without-a-session-starves", ["V4"], [
+            new("engine/Node/Followers/ReplicaFetcher.cs", "part.ServedAt = node.Shard.Now;", ""),
+        ]),
+
+        // A leader adopts the ISR of a response that has ended a reassignment, and so has another epoch.
+        new("reassigned-in-the-answer", ["I5"], [
+            new(
+                "engine/Node/Followers/IsrReports.cs",
+                "result.LeaderEpoch != change.From.LeaderEpoch.Value",
+                "false"),
+        ]),
+
+        // A broker gives way to the late registration of its own dead process.
+        new("registration-of-a-dead-process", ["V2"], [
+            new(
+                "engine/Node/Metadata/BrokerMembership.cs",
+                "Other is { IsFenced: false }",
+                "Other is not null"),
+        ]),
+    ];
+
+    /// <summary>Bugs of the simulator, with which it blames a correct broker.</summary>
+    private static IReadOnlyList<PlantedBug> FalseAlarms =>
+    [
+        // A member reports an assignment that arrives after its group was deleted.
+        new("assignment-from-a-deleted-group", ["G2"], [
+            new(
+                "sim/Workloads/GroupMemberProgram.cs",
+                "_group.IsOfDeletedGroup(_consumer.MemberId, _consumer.Generation)",
+                "false"),
+        ]),
+
+        // A replaced static member must start at the offset that its successor has committed.
+        new("replaced-static-member-reads-late", ["G5"], [
+            new("sim/Workloads/GroupMemberProgram.cs", "&& number == _group.AssignmentCount(partition)", ""),
+        ]),
+
+        // A reader rejects a committed record that a restarted replica serves below its marker.
+        new("commit-marker-above-a-restarted-high-watermark", ["T11"], [
+            new(
+                "sim/Workloads/Transactions/CommittedReaderProgram.cs",
+                " when !expected.Transactions.IsCommittedByRebuild(partition, record.Offset)",
+                ""),
+        ]),
+
+        // A restarted client reuses its old topic, because a lagging broker did not know the topic.
+        new("topic-left-behind-and-not-known", ["unsent-read"], [
+            new(
+                "sim/Workloads/TopicLifecycleProgram.cs",
+                "plan.PartitionsAtFirst }))",
+                "plan.PartitionsAtFirst }) && false)"),
+        ]),
+
+        // A half-open connection outlasts the end of all faults.
+        new("connection-forgotten-at-the-end", ["V2"], [
+            new(
+                "sim/World/Network/SimNetwork.cs",
+                "(node.Shard?.Network as ShardNetwork)?.BreakForgotten();",
+                ""),
+        ]),
+
+        // A producer expects a prompt response on a connection whose broker has lost power.
+        new("power-cut-as-everything-heals", ["V2"], [
+            new("sim/Workloads/ProducerProgram.cs", "_client.Expected.HasHalfOpen(_client.Node)", "false"),
+        ]),
+
+        // Restored files have no modification time, so retention deletes them at once.
+        new("restored-files-without-a-time", ["R1"], [
+            new(
+                "sim/World/Disk/SimDisk.cs",
+                "Tree.Replace(directory, copy, _world.Now, _node.WallMs);",
+                "Tree.Replace(directory, copy, _world.Now, 0);"),
+        ]),
+    ];
+}

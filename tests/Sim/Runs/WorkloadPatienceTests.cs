@@ -1,0 +1,101 @@
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Sim;
+using Testbed.Sim.Faults;
+using Testbed.Sim.Plans;
+using Testbed.Sim.Runs;
+using Testbed.Tests.Sim.Faults;
+using Testbed.Wire;
+using Xunit;
+
+namespace Testbed.Tests.Sim.Runs;
+
+/// <summary>The workloads must not blame a correct broker that is late for a reason.</summary>
+public sealed class WorkloadPatienceTests
+{
+    private static readonly NodePlan[] TwoBrokers = [new() { Id = 1 }, new() { Id = 2, Roles = ["broker"] }];
+
+    /// <summary>A restarted broker gets no metadata for three seconds after the last fault.</summary>
+    [Fact]
+    public void The_last_records_are_sent_only_after_all_brokers_have_the_same_metadata()
+    {
+        var plan = SmallPlan.With(new ProcessCrash(2, DownMs: 1) { Id = 1, AtMs = 2_995 });
+        var bench = new FaultBench(plan with { Nodes = TwoBrokers });
+        var (healed, network) = (new Instant(0).PlusMs(plan.DurationMs), bench.World.Network);
+        bench.World.At(healed.PlusMs(1), () => network.Stall(new(1), new(2), healed.PlusMs(3_000)));
+
+        Assert.Null(bench.Run.Run().Violation);
+
+        var last = bench.Messages.Last(static it => it.Message.Api == ApiKey.Produce);
+        Assert.InRange(last.LeftAt.MsSince(healed), 3_000, 10_000);
+    }
+
+    /// <summary>A lagging broker would append records of the new topic to the deleted one.</summary>
+    [Fact]
+    public void A_topic_is_recreated_only_after_all_brokers_know_of_its_deletion()
+    {
+        var slow = new MessageDelay(From: 1, To: 2, ExtraMs: 100, ForMs: 20_000);
+        var plan = SmallPlan.With(slow with { Id = 1, AtMs = 300 }) with { DurationMs = 20_000 };
+        var topic = plan.Topics[0].Name;
+        var run = new PlanRun(plan with
+        {
+            Nodes = TwoBrokers,
+            Clients = [new TopicLifePlan { Id = 101, Topic = topic, RecordsMax = 1 }],
+        });
+        var lagCount = 0;
+        for (var ms = 1; ms < plan.DurationMs; ms += 10)
+        {
+            run.World.At(new Instant(0).PlusMs(ms), () =>
+            {
+                var ids = TwoBrokers
+                    .Select(node => run.Cluster.Machine(node.Id).Running?.Metadata.Image.Topic(topic)?.Id)
+                    .ToList();
+                lagCount += ids is [null, not null] ? 1 : 0;
+                Assert.InRange(ids.OfType<Uuid>().Distinct().Count(), 0, 1);
+            });
+        }
+
+        Assert.Null(run.Run().Violation);
+        Assert.NotEqual(0, lagCount);
+    }
+
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, "V2")]
+    public void A_waiting_fetch_may_be_late_only_if_a_broker_has_throttled_its_user(
+        bool isThrottled, string? broken)
+    {
+        var plan = SmallPlan.With();
+        var run = new PlanRun(plan with
+        {
+            DurationMs = 300,
+            Security = new SecurityPlan { HasAuthorizer = true },
+            Topics = [.. plan.Topics, new TopicPlan { Name = "shop" }],
+            Clients = [plan.Clients[0], new AccessAdminPlan { Id = 800, Topic = "shop" }],
+        });
+        run.World.Trace.AddMessageWatcher(new LostFetch(run, isThrottled));
+
+        Assert.Equal(broken, run.Run().Violation?.Promise.Id);
+    }
+
+    /// <summary>Withholds the response to the fetch with which the producer ends its run.</summary>
+    private sealed class LostFetch(PlanRun run, bool isThrottled) : IMessageWatcher
+    {
+        public void OnSent(World world, in NetworkMessage message)
+        {
+            // The fetch matters only once it has arrived.
+        }
+
+        public void OnReceived(World world, in NetworkMessage message, Instant leftAt)
+        {
+            if (message is { Api: ApiKey.Fetch, From.Value: SmallPlan.Producer })
+            {
+                world.Network.ForgetConnections(message.From, message.To);
+                if (isThrottled)
+                {
+                    run.Cluster.Oracles.Access!.Quotas.AppThrottledUntil = world.Now.PlusMs(5_000);
+                }
+            }
+        }
+    }
+}
