@@ -157,12 +157,18 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
     {
         if (!client.Expected.IsDamaged)
         {
+            var isBeginning = _unread.Remove(partition, out var number);
+            if (isBeginning && number != _group.AssignmentCount(partition))
+            {
+                // The records were fetched before the partition got its newer owner.
+                client.Shard.Trace.Mark("client.read-after-replacement");
+                isBeginning = false;
+            }
             client.Check(_group.OnRead(
                 partition,
                 records[0].Offset.Value,
                 records[^1].Offset.Value + 1,
-                isBeginning: _unread.Remove(partition, out var number)
-                    && number == _group.AssignmentCount(partition),
+                isBeginning,
                 client.Expected.StartOf(topic, partition)));
         }
     }

@@ -3,8 +3,7 @@ using System.Collections.Generic;
 namespace Testbed.Tests.Planted;
 
 /// <summary>
-/// Bugs that sweeps have found, and that no direct test reaches. Each edit undoes the fix, and the witness is
-/// the plan of the finding.
+/// Bugs that sweeps have found. Each edit undoes the fix, and the witness is the plan of the finding.
 /// </summary>
 internal static class UndoneFixes
 {
@@ -12,6 +11,11 @@ internal static class UndoneFixes
 
     private static IReadOnlyList<PlantedBug> OfEngine =>
     [
+        // The delete horizon of a tombstone starts before compaction has removed the values of its key.
+        new("delete-horizon-above-the-key-map", ["P4"], [
+            new("engine/Log/Cleaning/BatchFilter.cs", " && batch.LastOffset < map.MappedEnd.Value", ""),
+        ]),
+
         // The correlation id of a connection overflows instead of wrapping.
         new("correlation-id-overflow", ["no-exception"], [
             new(
@@ -52,11 +56,6 @@ internal static class UndoneFixes
                 "sim/Workloads/GroupMemberProgram.cs",
                 "_group.IsOfDeletedGroup(_consumer.MemberId, _consumer.Generation)",
                 "false"),
-        ]),
-
-        // A replaced static member must start at the offset that its successor has committed.
-        new("replaced-static-member-reads-late", ["G5"], [
-            new("sim/Workloads/GroupMemberProgram.cs", "&& number == _group.AssignmentCount(partition)", ""),
         ]),
 
         // A reader rejects a committed record that a restarted replica serves below its marker.

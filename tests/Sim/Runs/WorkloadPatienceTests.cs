@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Sim;
@@ -73,29 +74,60 @@ public sealed class WorkloadPatienceTests
             Topics = [.. plan.Topics, new TopicPlan { Name = "shop" }],
             Clients = [plan.Clients[0], new AccessAdminPlan { Id = 800, Topic = "shop" }],
         });
-        run.World.Trace.AddMessageWatcher(new LostFetch(run, isThrottled));
+        run.World.Trace.AddMessageWatcher(new FirstFetch(SmallPlan.Producer, fetch =>
+        {
+            run.World.Network.ForgetConnections(fetch.From, fetch.To);
+            if (isThrottled)
+            {
+                run.Cluster.Oracles.Access!.Quotas.AppThrottledUntil = run.World.Now.PlusMs(5_000);
+            }
+        }));
 
         Assert.Equal(broken, run.Run().Violation?.Promise.Id);
     }
 
-    /// <summary>Withholds the response to the fetch with which the producer ends its run.</summary>
-    private sealed class LostFetch(PlanRun run, bool isThrottled) : IMessageWatcher
+    /// <summary>Its successor has committed and has been assigned the partition again by then.</summary>
+    [Fact]
+    public void A_replaced_static_member_may_return_the_records_of_its_first_fetch_late()
     {
+        var plan = SmallPlan.With(new ProcessCrash(502, DownMs: 600) { Id = 1, AtMs = 1 });
+        var member = new GroupMemberPlan
+        {
+            Id = 503, Topic = plan.Topics[0].Name, Group = "readers", Instance = "one",
+            StayMsMax = 1_000_000, CommitsOneIn = 1_000, SessionTimeoutMs = 20_000,
+        };
+        var settings = SmallPlan.Configs(
+            ("group.initial.rebalance.delay.ms", "0"), ("offsets.topic.num.partitions", "1"),
+            ("log.durability", "fsync"));
+        var run = new PlanRun(plan with
+        {
+            Nodes = [plan.Nodes[0] with { Settings = settings }],
+            Clients = [plan.Clients[0], member, member with { Id = 502, StayMsMax = 200, CommitsOneIn = 1 }],
+        });
+        run.World.Trace.AddMessageWatcher(new FirstFetch(
+            member.Id, fetch => run.World.Network.Stall(fetch.To, fetch.From, new Instant(0).PlusMs(1_400))));
+
+        Assert.Null(run.Run().Violation);
+        Assert.Contains("client.read-after-replacement", run.World.Trace.Marks.Keys);
+    }
+
+    /// <summary>Acts when a client sends its first fetch.</summary>
+    private sealed class FirstFetch(int client, Action<NetworkMessage> act) : IMessageWatcher
+    {
+        private bool _hasActed;
+
         public void OnSent(World world, in NetworkMessage message)
         {
-            // The fetch matters only once it has arrived.
+            if (!_hasActed && message.Api == ApiKey.Fetch && message.From.Value == client)
+            {
+                _hasActed = true;
+                act(message);
+            }
         }
 
         public void OnReceived(World world, in NetworkMessage message, Instant leftAt)
         {
-            if (message is { Api: ApiKey.Fetch, From.Value: SmallPlan.Producer })
-            {
-                world.Network.ForgetConnections(message.From, message.To);
-                if (isThrottled)
-                {
-                    run.Cluster.Oracles.Access!.Quotas.AppThrottledUntil = world.Now.PlusMs(5_000);
-                }
-            }
+            // The broker may have responded by now.
         }
     }
 }
