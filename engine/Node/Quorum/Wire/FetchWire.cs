@@ -47,9 +47,10 @@ internal static class FetchWire
         {
             return null;
         }
+        var sender = int.Max(request.ReplicaId, request.ReplicaState.ReplicaId);    // moved in version 15
         return new FetchCall(
             request.ClusterId ?? "",
-            new ReplicaKey(new NodeId(request.ReplicaState.ReplicaId), asked.ReplicaDirectoryId),
+            new ReplicaKey(new NodeId(sender), asked.ReplicaDirectoryId),
             ReplicaKey.None,
             new LeaderEpoch(asked.CurrentLeaderEpoch),
             new EpochStart(new LeaderEpoch(asked.LastFetchedEpoch), new Offset(asked.FetchOffset)),

@@ -26,7 +26,11 @@ public sealed class QuorumHandler<TRequest>(MetadataQuorum quorum) : RequestHand
 
     private sealed class Caller(Exchange exchange) : IQuorumCaller
     {
-        public void Respond(QuorumResponse response) =>
-            exchange.Respond(QuorumWire.Write(TRequest.Api, response));
+        /// <summary>Fetch has the leader's address from version 16 on, and Vote from version 1 on.</summary>
+        private bool CanTellAddress => exchange.Version >= (TRequest.Api == ApiKey.Fetch ? 16 : 1);
+
+        public void Respond(QuorumResponse response) => exchange.Respond(
+            QuorumWire.Write(
+                TRequest.Api, CanTellAddress ? response : response with { LeaderAddress = null }));
     }
 }

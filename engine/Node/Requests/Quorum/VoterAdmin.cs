@@ -72,11 +72,10 @@ public sealed class VoterAdmin(IShard shard, MetadataQuorum quorum)
             KRaftVersionLowest = request.KRaftVersionFeature.MinSupportedVersion,
             KRaftVersionHighest = request.KRaftVersionFeature.MaxSupportedVersion,
         };
-        var isValid = voter.Endpoints.Count > 0 && voter.KRaftVersionLowest <= voter.KRaftVersionHighest;
+        var refusal = Refusal(request);
         return new UpdateRaftVoterResponse
         {
-            ErrorCode = !IsOurs(request.ClusterId) ? ErrorCode.InconsistentClusterId
-                : isValid ? await quorum.UpdateVoter(voter) : ErrorCode.InvalidRequest,
+            ErrorCode = refusal == ErrorCode.None ? await quorum.UpdateVoter(voter) : refusal,
             CurrentLeader = new UpdateRaftVoterResponseCurrentLeader
             {
                 LeaderId = quorum.Leader.Value,
@@ -84,6 +83,18 @@ public sealed class VoterAdmin(IShard shard, MetadataQuorum quorum)
             },
         };
     }
+
+    /// <summary>A late request from an earlier epoch must not restore a voter's former address.</summary>
+    private ErrorCode Refusal(UpdateRaftVoterRequest request) => request switch
+    {
+        _ when !IsOurs(request.ClusterId) => ErrorCode.InconsistentClusterId,
+        _ when request.CurrentLeaderEpoch < quorum.Epoch.Value => ErrorCode.FencedLeaderEpoch,
+        _ when request.CurrentLeaderEpoch > quorum.Epoch.Value => ErrorCode.UnknownLeaderEpoch,
+        { Listeners: [] } => ErrorCode.InvalidRequest,
+        { KRaftVersionFeature: var range } when range.MinSupportedVersion > range.MaxSupportedVersion =>
+            ErrorCode.InvalidRequest,
+        _ => ErrorCode.None,
+    };
 
     /// <summary>
     /// Probes a new voter with ApiVersions, because an unreachable voter could not be asked for its vote.

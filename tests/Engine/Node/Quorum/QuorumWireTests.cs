@@ -3,6 +3,7 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Quorum;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 using Xunit;
 
 namespace Testbed.Tests.Engine.Node.Quorum;
@@ -52,6 +53,18 @@ public sealed class QuorumWireTests
     public static TheoryData<int> CallIndexes => [.. Enumerable.Range(0, Calls.Length)];
 
     public static TheoryData<int> AnswerIndexes => [.. Enumerable.Range(0, Answers.Length)];
+
+    [Fact]
+    public void A_fetch_before_version_15_names_its_sender_in_the_top_level_field()
+    {
+        var request = new FetchRequest
+        {
+            ReplicaId = 3,
+            Topics = [new() { TopicId = new Uuid(0, 1), Partitions = [new()] }],
+        };
+
+        Assert.Equal(new NodeId(3), QuorumWire.Read(request)!.From.Node);
+    }
 
     [Theory]
     [MemberData(nameof(CallIndexes))]
