@@ -127,6 +127,18 @@ internal sealed class Knobs(IKnobChoice choice)
     /// <summary>1 if nodes send their own requests to the controller as Kafka's nodes do.</summary>
     public int AsksWithoutEnvelope { get; } = choice.Of(0, 1, 1);
 
+    /// <summary>
+    /// A node repeats its own request to the controller after this time, on a new connection. Later attempts
+    /// wait for the usual time.
+    /// </summary>
+    public int FirstControllerAttemptMs { get; } = choice.Of(2_000, 50, 500);
+
+    /// <summary>The time for which a broker lets another process with its id become unfenced.</summary>
+    public int OtherBrokerJoinsMs { get; } = choice.Of(1_000, 100, 900);
+
+    /// <summary>The pause before a broker repeats a report that metadata.version does not support.</summary>
+    public int UnsupportedReportMs { get; } = choice.Of(30_000, 200, 2_000);
+
     public int ElectionsPerStep { get; } = choice.Of(Limits.ElectionsPerStep, 1, 2);
 
     /// <summary>

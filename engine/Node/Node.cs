@@ -5,6 +5,7 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Authorization;
 using Testbed.Node.Boot;
+using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Node.Quorum;
 using Testbed.Node.Registry;
@@ -55,6 +56,10 @@ public sealed class Node
     internal MetadataQuorum? Quorum => _quorum;
 
     internal Authorizer? Authorizer => _context.Security.Authorizer;
+
+    internal NodeSettings Settings => _context.Settings;
+
+    internal TopicVisibility Visibility => _context.Visibility;
 
     internal IReadOnlyList<LogDirectory> Directories => _context.Directories;
 

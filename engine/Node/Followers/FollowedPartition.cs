@@ -157,6 +157,7 @@ internal sealed class FollowedPartition(
         }
         if (!IsCurrent)
         {
+            node.Shard.Trace.Mark("role-changed-in-append");
             return true;
         }
         var committed = Offset.Min(new Offset(response.HighWatermark), Log.WrittenEnd);

@@ -168,6 +168,10 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
         }
         if (!change.IsCurrent)
         {
+            if (result is { ErrorCode: ErrorCode.None } && change.Partition.Leading != change.Leading)
+            {
+                node.Shard.Trace.Mark("isr-response-of-old-leadership");
+            }
             return true;
         }
         switch (result?.ErrorCode)

@@ -175,6 +175,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
                 Next.Visit(part);
                 if (part is not { WasRequested: true, IsCurrent: true })
                 {
+                    node.Shard.Trace.Mark("stale-fetch-response-skipped");
                     isAllTaken = false;
                     continue;
                 }

@@ -189,6 +189,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         });
         (_shard.Trace as IDecisionWatcher)?.OnDecided(
             new ControllerStep(request, access, decision.Response as IResponse, before, core.Image));
+        StaleMarks.Tell(_shard.Trace, decision.Response as IResponse);
         var facts = new DecisionFacts(decision.Records, before, core.Image, _self.Id);
         var outcome = decision.Records.Count > 0
             ? await _quorum.Append(decision.Records, MetadataVersions.Fit(decision.Records, core.Image))

@@ -24,7 +24,6 @@ public sealed class BrokerMembership(
     private const long RetryMs = 100;
     private const long SilenceMaxMs = 1_500;       // most controller elections finish within this time
     private const long PatienceMs = 3_000;         // registration wait before warning the operator
-    private const long OtherJoinsMs = 1_000;
     private const int OrdinaryStartSessions = 3;   // nodes that start together find each other in this time
 
     private readonly long _heartbeatMs = self.HeartbeatMs;
@@ -266,7 +265,8 @@ public sealed class BrokerMembership(
     {
         if (Other is not null)
         {
-            await shard.Delay(OtherJoinsMs);
+            shard.Trace.Mark("registration-superseded");
+            await shard.Delay(shard.Knobs.OtherBrokerJoinsMs);
         }
         if (!IsReplaced)
         {

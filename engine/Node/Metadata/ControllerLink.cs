@@ -88,15 +88,17 @@ public sealed class ControllerLink : IMetadataWatcher
         where TResponse : class, IResponse
     {
         var deadline = _shard.Now.PlusMs(timeoutMs);
+        var attemptMaxMs = access.Who is null ? _shard.Knobs.FirstControllerAttemptMs : ForwardedAttemptMaxMs;
         while (_metadata.Problem is null && _shard.Now < deadline)
         {
             var response = _own is not null && _metadata.Controller == _quorum.Self.Node
                 ? await _own.Respond(request, access)
-                : await AskThere(request, access, deadline);
+                : await AskThere(request, access, Instant.Min(deadline, _shard.Now.PlusMs(attemptMaxMs)));
             if (response is not null)
             {
                 return (TResponse)response;
             }
+            attemptMaxMs = long.Max(attemptMaxMs, AttemptMaxMs);
             await _shard.Delay(RetryMs);
         }
         return null;
@@ -109,10 +111,9 @@ public sealed class ControllerLink : IMetadataWatcher
         {
             return null;
         }
-        var attemptMaxMs = isForwarded ? ForwardedAttemptMaxMs : AttemptMaxMs;
         // A new connection guesses Testbed. If that is wrong, nothing is sent, and the next attempt knows.
         var isKafka = connection.Versions is { } known && KafkaControllers.IsKafka(known);
-        var terms = new RequestOptions(Math.Clamp(deadline.MsSince(_shard.Now), 1, attemptMaxMs))
+        var terms = new RequestOptions(Math.Max(deadline.MsSince(_shard.Now), 1))
         {
             Suits = node => KafkaControllers.IsKafka(node) == isKafka,
         };

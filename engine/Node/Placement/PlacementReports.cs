@@ -20,7 +20,6 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
 {
     private const long TimeoutMs = 2_000;
     private const long RetryMs = 50;
-    private const long UnsupportedRetryMs = 30_000;    // until an operator raises metadata.version
     private const long LeaderlessWaitMaxMs = 10_000;
 
     private readonly List<Partition> _due = [];
@@ -111,8 +110,8 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
                 told.ForEach(it => _confirmed[it.Partition] = it.Directory);
             }
             // Wait for the change to appear in the committed metadata.
-            await node.Shard.Delay(
-                response?.ErrorCode == ErrorCode.UnsupportedVersion ? UnsupportedRetryMs : RetryMs);
+            var isUnsupported = response?.ErrorCode == ErrorCode.UnsupportedVersion;
+            await node.Shard.Delay(isUnsupported ? node.Shard.Knobs.UnsupportedReportMs : RetryMs);
             _due.FindAll(partition => !IsMisplaced(partition)).ForEach(it => _confirmed.Remove(it));
             _due.RemoveAll(partition => !IsMisplaced(partition));
             _settled.WakeAll();

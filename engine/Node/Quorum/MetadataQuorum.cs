@@ -267,8 +267,14 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
         Do(core => core.OnTime(_shard.Now));
     }
 
-    void IPeerResponseSink.OnResponse(QuorumCall call, QuorumResponse? response) =>
+    void IPeerResponseSink.OnResponse(QuorumCall call, QuorumResponse? response)
+    {
+        if (response is QuorumFetchResponse or QuorumVoteResponse { IsGranted: true } && call.Epoch < Epoch)
+        {
+            _shard.Trace.Mark(call is VoteCall ? "vote-of-old-epoch" : "metadata-of-old-epoch");
+        }
         Do(core => core.OnResponse(_shard.Now, call, response));
+    }
 
     void ILogListener.OnWritten(PartitionLog log, long addedBytes) =>
         Do(core => core.OnFlushed(_shard.Now, log.WrittenEnd));

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
@@ -18,8 +19,13 @@ internal sealed class MessageHolds(FaultInjector scene) : IMessageWatcher, IOrac
     private readonly List<Waiting> _waiting = [];
     private readonly SortedDictionary<int, NodeId?> _joiners = [];    // by leader
     private readonly SortedDictionary<int, ApiKey> _enveloped = [];    // API in each sender's next envelope
+    private readonly Dictionary<long, ApiKey> _wrapped = [];            // by the number of the envelope
+    private readonly List<(string Event, Action Then)> _awaited = [];
 
     public void Add(IMessageHold fault) => _waiting.Add(new Waiting(fault));
+
+    /// <summary>Runs an action at the next trace event with this name.</summary>
+    public void OnNext(string name, Action then) => _awaited.Add((name, then));
 
     /// <summary>
     /// Returns the follower that the leader last asked to add to an ISR; null if its last request adds none.
@@ -30,6 +36,14 @@ internal sealed class MessageHolds(FaultInjector scene) : IMessageWatcher, IOrac
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
+        for (var index = _awaited.Count - 1; index >= 0; index--)
+        {
+            if (_awaited[index].Event == happened.Name)
+            {
+                _awaited[index].Then();
+                _awaited.RemoveAt(index);
+            }
+        }
         if (happened is IsrChangeRequested change)
         {
             var inSync = world.Node(node).View?.Find(change.Partition)?.InSync.Split(',') ?? [];
@@ -54,6 +68,11 @@ internal sealed class MessageHolds(FaultInjector scene) : IMessageWatcher, IOrac
         if (isKnown)
         {
             _enveloped.Remove(sent.From.Value);
+            _wrapped[sent.Number] = message.Api;
+        }
+        else if (_wrapped.Remove(sent.RequestNumber, out var api))
+        {
+            message = sent with { Api = api };
         }
         for (var index = _waiting.Count - 1; index >= 0; index--)
         {

@@ -95,6 +95,7 @@ internal static class PlanFeatures
 
         // Faults
         new("at-events", OneIn: 2, AimDraw.AtEvents) { Marks = [new("fault.at-event", 500)] },
+        new("stale-messages", OneIn: 3, StaleMessagesDraw.AddTo) { Marks = StaleMessagesDraw.Marks },
         new("at-timeouts", OneIn: 3, AimDraw.AtTimeouts),
         new("quiet", OneIn: 6, ClusterFeatures.Quiet),
         new(CalmEnd, OneIn: 3, ClusterFeatures.CalmEnd),

@@ -172,6 +172,16 @@ internal sealed class Pipe : IWork
     /// <summary>Delays the segments in flight and all later segments, keeping their order.</summary>
     public void Hold(Instant until) => _heldUntil = Instant.Max(_heldUntil, until);
 
+    /// <summary>
+    /// Ends a hold early. The arrival that was scheduled for its end then finds nothing due.
+    /// </summary>
+    public void Release()
+    {
+        _heldUntil = default;
+        _isArriving = false;
+        ScheduleArrival(_world.Now);
+    }
+
     /// <summary>Drops the segments in flight. Bytes that have arrived can still be read.</summary>
     public void DropUnarrived() => DropUnarrived(ArrivedBytes);
 

@@ -129,11 +129,10 @@ public sealed class SimNetwork
     /// Delays the message being sent and all later traffic on its connection, but not other connections. May
     /// be called only from <see cref="IMessageWatcher.OnSent"/>.
     /// </summary>
-    public void HoldSending(Instant until)
-    {
-        Invariant.Assert(_sending is not null);
-        _sending.Hold(until);
-    }
+    public void HoldSending(Instant until) => Sending.Hold(until);
+
+    /// <summary>The pipe of the message that <see cref="IMessageWatcher.OnSent"/> is called for.</summary>
+    internal Pipe Sending => _sending ?? throw new InvariantException("no message is being sent");
 
     /// <summary>Overrides the latency of one link. Each connection keeps its order.</summary>
     public void SetDelay(NodeId from, NodeId to, Delay delay) => LinkOf(from, to).Delay = delay;

@@ -278,8 +278,15 @@ internal sealed class FetchReading(
     /// <summary>
     /// Whether the broker has registered again since this broker epoch. False for epoch -1.
     /// </summary>
-    private bool IsStaleBrokerEpoch(int broker, long epoch) =>
-        epoch >= 0 && node.Image.Broker(new NodeId(broker)) is { } known && known.Epoch > epoch;
+    private bool IsStaleBrokerEpoch(int broker, long epoch)
+    {
+        if (epoch < 0 || node.Image.Broker(new NodeId(broker)) is not { } known || known.Epoch <= epoch)
+        {
+            return false;
+        }
+        node.Shard.Trace.Mark("fetch-of-old-broker-refused");
+        return true;
+    }
 
     /// <summary>Returns the throttle that applies to this follower, or null if it is not throttled.</summary>
     private ReplicationThrottle? Throttle(Partition partition, int replica) =>
