@@ -51,6 +51,8 @@ internal sealed class BrokerMachine : IWork, IFaultMachine
 
     public SimNode Node { get; }
 
+    public Plan Plan => _cluster.Plan;
+
     /// <summary>
     /// The number of active disk faults. While there are any, the node may refuse to start.
     /// </summary>

@@ -9,8 +9,14 @@ internal static class SecurityProperties
     /// <summary>The name of the listener for clients and other brokers.</summary>
     public const string Listener = "SASL_PLAINTEXT";
 
+    // Both are longer than any jump of a clock. A client may ask for less.
+    public const long TokenRenewalMs = 2_000_000_000_000;
+    public const long TokenLifetimeMs = 3_000_000_000_000;
+
     private const string Modules = "org.apache.kafka.common.security";
-    private const string TokenLifeMs = "3000000000000";    // longer than any jump of a clock
+
+    public static bool HasTokens(Plan plan) =>
+        plan.Clients.Any(static client => client is TenantPlan { UsesTokens: true });
 
     public static IEnumerable<KeyValuePair<string, string>> Of(Plan plan, NodePlan node)
     {
@@ -33,11 +39,11 @@ internal static class SecurityProperties
                 yield return new($"listener.name.{listener}.{name}.sasl.jaas.config", entry);
             }
         }
-        if (plan.Clients.Any(static client => client is TenantPlan { UsesTokens: true }))
+        if (HasTokens(plan))
         {
-            yield return new("delegation.token.secret.key", SimUsers.Password("tokens"));
-            yield return new("delegation.token.expiry.time.ms", TokenLifeMs);
-            yield return new("delegation.token.max.lifetime.ms", TokenLifeMs);
+            yield return new("delegation.token.secret.key", SimUsers.TokenKey);
+            yield return new("delegation.token.expiry.time.ms", $"{TokenRenewalMs}");
+            yield return new("delegation.token.max.lifetime.ms", $"{TokenLifetimeMs}");
         }
         if (security.HasAuthorizer)
         {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using Testbed.Client;
 using Testbed.Foundation;
 
@@ -16,6 +17,13 @@ internal static class SimUsers
     public const string Admin = "admin";
 
     public static ImmutableArray<string> SuperUsers { get; } = [Node, App, Admin];
+
+    /// <summary>delegation.token.secret.key.</summary>
+    public static string TokenKey { get; } = Password("tokens");
+
+    /// <summary>Returns the password of a delegation token.</summary>
+    public static byte[] HmacOf(string tokenId) =>
+        ScramMechanism.Sha512.Sign(Encoding.UTF8.GetBytes(TokenKey), tokenId);
 
     public static string Principal(string user) => $"User:{user}";
 

@@ -29,7 +29,7 @@ internal static class PlantedBugs
         .. PlantedCoordinatorBugs.All, .. PlantedStreamsBugs.All, .. PlantedShareBugs.All,
         .. PlantedTransactionBugs.All, .. PlantedSecurityBugs.All, .. PlantedRequestBugs.All,
         .. PlantedShardBugs.All, .. PlantedRegistryBugs.All,
-        .. PlantedStrictBugs.All,
+        .. PlantedStrictBugs.All, .. PlantedAdminBugs.All,
     ];
 
     private static IReadOnlyList<PlantedBug> OfBroker { get; } =

@@ -114,7 +114,7 @@ internal static class PlantedStrictBugs
         ]) { Replicas = 3 },
 
         // RemoveRaftVoter ignores the cluster id.
-        new("voters-of-any-cluster", ["K15"], [
+        new("voters-of-any-cluster", ["K15", "K13"], [
             new(
                 "engine/Node/Requests/Quorum/VoterAdmin.cs",
                 "clusterId is null || clusterId == quorum.ClusterId",

@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -7,13 +6,11 @@ using Testbed.Models.Histories;
 using Testbed.Node.Authorization;
 using Testbed.Sim.Plans;
 using Testbed.Wire;
-using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Checks promise A2: a broker allows or denies an operation only if some version of its ACLs says so. The
-/// rules are written again here, so that a mistake in the broker's authorizer shows.
+/// Checks promise A2: a broker allows or denies an operation only if some version of its ACLs says so.
 /// </summary>
 internal sealed class AclsDecide(World world, Plan plan, AccessVersions versions) : IOracle
 {
@@ -32,6 +29,7 @@ internal sealed class AclsDecide(World world, Plan plan, AccessVersions versions
     /// <summary>Call when a response shows whether the broker has allowed the operation.</summary>
     public void OnDecision(TenantCall call, AclOperation operation, string topic, bool isAllowed)
     {
+        world.Promises.Count(PromiseId);
         if (!versions.Since(call.Broker, call.SentAt).Exists(
             version => Allows(version, call.Tenant, operation, AclResource.Topic, topic) == isAllowed))
         {
@@ -49,7 +47,8 @@ internal sealed class AclsDecide(World world, Plan plan, AccessVersions versions
     {
         var known =
             plan.Controllers.Append(call.Broker).SelectMany(node => versions.Since(node, call.SentAt));
-        if (!known.Any(version => needs(RightsIn(version)) == isAllowed) && !world.Damage.IsAny)
+        if (world.Promises.Judges(PromiseId, world.Damage.ExcuseForMetadata)
+            && !known.Any(version => needs(RightsIn(version)) == isAllowed))
         {
             var did = isAllowed ? "allowed" : "denied";
             Fail(call.Broker, $"{api} of {call.Tenant.User} was {did}, against all ACLs during the request");
@@ -69,8 +68,8 @@ internal sealed class AclsDecide(World world, Plan plan, AccessVersions versions
     public void OnChanged(Acl acl, Instant sentAt, bool isCreated)
     {
         var isCommitted = plan.Controllers.SelectMany(node => versions.Since(node, sentAt))
-            .Any(version => AclsOf(version).Contains(acl) == isCreated);
-        if (!isCommitted && !world.Damage.IsAny)
+            .Any(version => SenderRights.AclsOf(version.Security).Contains(acl) == isCreated);
+        if (world.Promises.Judges(PromiseId, world.Damage.ExcuseForMetadata) && !isCommitted)
         {
             var change = isCreated ? "creation" : "deletion";
             Fail(NodeId.None, $"the {change} of {acl} was acknowledged, but no controller has applied it");
@@ -78,44 +77,9 @@ internal sealed class AclsDecide(World world, Plan plan, AccessVersions versions
     }
 
     private bool Allows(
-        AccessVersion version, TenantPlan tenant, AclOperation operation, AclResource type, string name)
-    {
-        var named = AclsOf(version).Where(acl => acl.Resource == type && Names(acl, name)).ToList();
-        if (!plan.Security!.HasAuthorizer || named.Count == 0)
-        {
-            return !plan.Security.HasAuthorizer || plan.Security.AllowsWithoutAcl;
-        }
-        var own = named.FindAll(acl =>
-            (acl.Principal == "User:*" || acl.Principal == SimUsers.Principal(tenant.User))
-            && (acl.Host == "*" || acl.Host == SimNode.HostOf(new NodeId(tenant.Id))));
-        AclOperation[] implying = operation switch
-        {
-            AclOperation.Describe =>
-                [AclOperation.Read, AclOperation.Write, AclOperation.Delete, AclOperation.Alter],
-            AclOperation.DescribeConfigs => [AclOperation.AlterConfigs],
-            _ => [],
-        };
-        return !Has(AclPermission.Deny, operation)
-            && implying.Append(operation).Any(granted => Has(AclPermission.Allow, granted));
-
-        bool Has(AclPermission permission, AclOperation wanted) => own.Exists(acl =>
-            acl.Permission == permission && (acl.Operation == wanted || acl.Operation == AclOperation.All));
-    }
-
-    private static bool Names(Acl acl, string name) => acl.Pattern == AclPattern.Prefixed
-        ? name.StartsWith(acl.Name, StringComparison.Ordinal)
-        : acl.Name == name || acl.Name == "*";
-
-    private static IEnumerable<Acl> AclsOf(AccessVersion version) =>
-        version.Security.AccessControlEntries.Values.Select(Read);
-
-    private static Acl Read(AccessControlEntryRecord one) =>
-        new((AclResource)one.ResourceType, one.ResourceName, one.Principal, (AclOperation)one.Operation)
-        {
-            Pattern = (AclPattern)one.PatternType,
-            Host = one.Host,
-            Permission = (AclPermission)one.PermissionType,
-        };
+        AccessVersion version, TenantPlan tenant, AclOperation operation, AclResource type, string name) =>
+        new SenderRights(plan.Security, version.Security, tenant.User, SimNode.HostOf(new NodeId(tenant.Id)))
+            .May(operation, type, name);
 
     private void Fail(NodeId node, string words) => world.Fail(new BrokenPromise(PromiseId, words), node);
 }

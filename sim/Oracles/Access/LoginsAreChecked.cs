@@ -17,6 +17,8 @@ internal sealed class LoginsAreChecked(World world, Plan plan, AccessVersions ve
 {
     public const string PromiseId = "A1";
 
+    private const double ClockError = 1.002;    // twice the largest drift of a clock
+
     // By salt and password, because deriving a key takes milliseconds.
     private readonly SortedDictionary<string, byte[]> _storedKeys = new(StringComparer.Ordinal);
 
@@ -26,7 +28,7 @@ internal sealed class LoginsAreChecked(World world, Plan plan, AccessVersions ve
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is LoginFailed { Server.Port: NodeProperties.Port } failed
-            && !world.Damage.IsAny && !IsTenant(node))
+            && !world.Damage.IsInMetadata && !IsTenant(node))
         {
             Fail(node, $"{failed.Server} refused the right password of a super user: {failed.Problem}");
         }
@@ -40,7 +42,7 @@ internal sealed class LoginsAreChecked(World world, Plan plan, AccessVersions ve
             ? versions.Since(call.Broker, call.SentAt)
                 .Exists(version => Matches(version, scram, user, generation) == isAccepted)
             : isAccepted == (generation == 0);
-        if (!isExplained)
+        if (world.Promises.Judges(PromiseId) && !isExplained)
         {
             Fail(call.Broker, isAccepted
                 ? $"{user} logged in with a password that matches none of the broker's credentials"
@@ -51,12 +53,21 @@ internal sealed class LoginsAreChecked(World world, Plan plan, AccessVersions ve
     /// <summary>Call when a login with a delegation token has succeeded or failed.</summary>
     public void OnTokenLogin(TenantCall call, string tokenId, bool isAccepted)
     {
-        if (!versions.Since(call.Broker, call.SentAt)
-            .Exists(version => version.Security.DelegationTokens.ContainsKey(tokenId) == isAccepted))
+        world.Promises.Count(PromiseId);
+        var machine = world.Node(call.Broker);
+        var earliestMs = machine.WallMsMin - (long)(world.Now.MsSince(call.SentAt) * ClockError) - 2;
+        if (!versions.Since(call.Broker, call.SentAt).Exists(Explains))
         {
             Fail(call.Broker, isAccepted
-                ? $"{call.Tenant.User} logged in with a delegation token that the broker does not have"
+                ? $"{call.Tenant.User} logged in with a delegation token that is unknown or has expired"
                 : $"{call.Tenant.User} could not log in with a valid delegation token");
+        }
+
+        bool Explains(AccessVersion version)
+        {
+            var expiryMs =
+                version.Security.DelegationTokens.Find(tokenId)?.ExpirationTimestamp ?? long.MinValue;
+            return isAccepted ? expiryMs >= earliestMs : expiryMs <= machine.WallMsMax;
         }
     }
 

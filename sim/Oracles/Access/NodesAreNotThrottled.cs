@@ -16,7 +16,8 @@ internal sealed class NodesAreNotThrottled : IOracle
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
-        if (happened is ClientThrottled throttled && throttled.Principal == SimUsers.Principal(SimUsers.Node))
+        if (happened is ClientThrottled throttled && world.Promises.Judges(PromiseId)
+            && throttled.Principal == SimUsers.Principal(SimUsers.Node))
         {
             var words = $"a client quota throttled {throttled.Api} of a node for {throttled.ThrottleMs} ms";
             world.Fail(new BrokenPromise(PromiseId, words), node);

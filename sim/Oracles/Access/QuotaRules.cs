@@ -1,4 +1,4 @@
-using System.Collections.Generic;
+using System.Collections.Immutable;
 using Testbed.Node.Controller;
 
 namespace Testbed.Sim.Oracles;
@@ -13,13 +13,17 @@ internal static class QuotaRules
     public const string Connections = "connection_creation_rate";
 
     /// <summary>Returns null if the client has no quota with this key.</summary>
-    public static AppliedQuota? Find(AccessVersion version, string key, string user, string clientId)
+    public static AppliedQuota? Find(
+        ImmutableSortedDictionary<QuotaEntity, ImmutableSortedDictionary<string, double>> all,
+        string key,
+        string user,
+        string clientId)
     {
         foreach (var byUser in new[] { user, QuotaEntity.Default, null })
         {
             foreach (var byClient in new[] { clientId, QuotaEntity.Default, null })
             {
-                var quotas = version.Quotas.GetValueOrDefault(new QuotaEntity(byUser, byClient, null));
+                var quotas = all.Find(new QuotaEntity(byUser, byClient, null));
                 if (quotas is not null && quotas.TryGetValue(key, out var value))
                 {
                     return new AppliedQuota(

@@ -58,8 +58,8 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
             : throttled.Api == ApiKey.Produce ? QuotaRules.Produced
             : QuotaRules.Time;
         if (!isMutation && !versions.Since(node, isFetch ? default : time).Exists(version =>
-            (QuotaRules.Find(version, bytesKey, user, throttled.ClientId)
-                ?? QuotaRules.Find(version, QuotaRules.Time, user, throttled.ClientId)) is not null))
+            (QuotaRules.Find(version.Quotas, bytesKey, user, throttled.ClientId)
+                ?? QuotaRules.Find(version.Quotas, QuotaRules.Time, user, throttled.ClientId)) is not null))
         {
             Fail(node, $"{throttled.Api} of {user} was throttled, although no quota applies to it");
         }
@@ -87,6 +87,10 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
     /// <summary>Call when the request after a throttled one has a response, on the same connection.</summary>
     public void OnNextResponse(TenantCall throttled, int throttleMs)
     {
+        if (throttleMs > 0)
+        {
+            world.Promises.Count(ThrottlingOnlyDelays.PromiseId);    // the muted connection is served again
+        }
         var passedMs = world.Now.MsSince(throttled.SentAt);
         if (passedMs * ClockError + RoundingMs < throttleMs)
         {
@@ -114,6 +118,7 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
         var earlier = _uses.TakeLast(UsesMax).Where(use => use.Call.Broker == call.Broker && use.Key == key
             && use.Quota == quota && use.Call.SentAt > since && use.AnsweredAt <= call.SentAt).ToList();
         _uses.Add(last);
+        world.Promises.Count(PromiseId);
         var used = isTime ? -amount : 0;    // a request's time is charged after its throttle time is set
         foreach (var use in earlier.Append(last).OrderByDescending(static use => use.Call.SentAt))
         {
@@ -143,7 +148,7 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
     }
 
     private static AppliedQuota? QuotaOf(AccessVersion version, string key, TenantCall call) =>
-        QuotaRules.Find(version, key, call.Tenant.User, call.Tenant.ClientId);
+        QuotaRules.Find(version.Quotas, key, call.Tenant.User, call.Tenant.ClientId);
 
     private void Fail(NodeId node, string words) => world.Fail(new BrokenPromise(PromiseId, words), node);
 

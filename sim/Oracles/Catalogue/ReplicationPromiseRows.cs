@@ -104,7 +104,9 @@ internal static class ReplicationPromiseRows
         PromiseRow.Oracle(
             "C10", "The controller decides as a model of its rules allows.", "ControllerDecisions"),
         PromiseRow.Oracle(
-            "C11", "A broker describes the cluster as its metadata says.", "DescriptionsAreTrue"),
+            "C11",
+            "A response shows exactly the state that its request selects and its sender may see.",
+            "DescriptionsAreTrue"),
         PromiseRow.Oracle("C12", "A topic is auto-created exactly if that is allowed.", "TopicsAreAsked"),
         PromiseRow.Oracle(
             "V1",

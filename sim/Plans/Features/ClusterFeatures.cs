@@ -167,13 +167,24 @@ internal static class ClusterFeatures
         return With(plan with { Faults = [] }, faults);
     }
 
-    public static Plan AllPermissions(Plan plan, Prng _) => plan.Security is null ? plan : plan with
+    /// <summary>
+    /// Also adds an operator, whose requests about ACLs and tokens need a plan with security.
+    /// </summary>
+    public static Plan AllPermissions(Plan plan, Prng random)
     {
-        Clients =
-        [
-            .. plan.Clients.Select(static it => it is TenantPlan one ? one with { TriesAllApis = true } : it),
-        ],
-    };
+        var admin = new ClusterAdminPlan
+        {
+            Id = ClusterAdmin,
+            Topic = plan.Topics[0].Name,
+            PauseMsMax = random.Between(200, 400),
+        };
+        var clients = plan.Clients.Select(it => it is TenantPlan one
+            ? one with { TriesAllApis = true, UsesTokens = one.UsesTokens || random.Chance(1, 3) }
+            : it);
+        return plan.Security is null
+            ? plan
+            : plan with { Clients = [.. clients.Append(admin).DistinctBy(static it => it.Id)] };
+    }
 
     private static bool CanFailOver(Plan plan) =>
         plan.Faults.Count > 0 && plan.Topics.Any(static topic => topic.Replicas > 1);

@@ -30,6 +30,10 @@ internal static class BrokerDecisions
                         && block.ProducerIdStart + block.ProducerIdLen == step.After.NextProducerId,
                     "a block of producer ids must be new and recorded");
                 break;
+            case (ControllerRegistrationRequest request, ControllerRegistrationResponse response)
+                when response.ErrorCode == ErrorCode.None:
+                Judge(step, request);
+                break;
             case (UnregisterBrokerRequest { BrokerId: var id }, UnregisterBrokerResponse response):
                 var isUnknown = step.Before.Broker(new NodeId(id)) is null;
                 if (step.Expect(response.ErrorCode, (isUnknown, ErrorCode.BrokerIdNotRegistered)))
@@ -51,6 +55,20 @@ internal static class BrokerDecisions
         var isStale = step.Before.Broker(new NodeId(broker))?.Epoch != epoch;
         step.Require(!isStale || !step.HasRecords, "a stale broker epoch must change nothing");
         return step.Expect(error, (isStale, ErrorCode.StaleBrokerEpoch));
+    }
+
+    private static void Judge(JudgedStep step, ControllerRegistrationRequest request)
+    {
+        var stored = step.After.Controllers.FirstOrDefault(it => it.ControllerId == request.ControllerId);
+        step.Require(
+            stored?.IncarnationId == request.IncarnationId
+                && stored.EndPoints.Select(static it => (it.Name, it.Host, it.Port))
+                    .SequenceEqual(request.Listeners.Select(static it => (it.Name, it.Host, it.Port)))
+                && stored.Features.Select(
+                    static it => (it.Name, it.MinSupportedVersion, it.MaxSupportedVersion))
+                    .SequenceEqual(request.Features.Select(
+                        static it => (it.Name, it.MinSupportedVersion, it.MaxSupportedVersion))),
+            "the controller's registration must be stored");
     }
 
     private static void Judge(
@@ -114,6 +132,9 @@ internal static class BrokerDecisions
         step.Require(
             working.Count == 0 || after.Directories.SequenceEqual(working),
             "exactly the failed log directories must be removed");
+        step.Require(
+            after.CordonedDirectories.SequenceEqual(request.CordonedLogDirs ?? before.CordonedDirectories),
+            "the cordoned directories must be stored");
         if (working.Count == 0 || request.WantFence
             || (before.IsFenced && (isLeaving || request.CurrentMetadataOffset < before.Epoch)))
         {

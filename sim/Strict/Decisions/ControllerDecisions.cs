@@ -1,6 +1,8 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
+using Testbed.Node.Authorization;
+using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Node.Quorum;
 using Testbed.Sim.Runs;
@@ -21,7 +23,9 @@ internal sealed class ControllerDecisions(Cluster cluster, Disturbances disturba
 
     private readonly SortedDictionary<int, ControllerTerm> _terms = [];
     private readonly Dictionary<NodeId, Uuid> _incarnations = [];    // of the running brokers
-    private readonly HashSet<(string Host, uint Digest)> _answers = [];
+    private readonly HashSet<(Requester? Sender, uint Digest)> _answers = [];
+    private readonly ProducerIdsAreNew _producerIds = new();
+    private readonly MutationsAreLimited _mutations = new();
     private readonly BufferPool _buffers = new(retainedBytesMax: 1 << 16, poison: false);
 
     AppendEvents IOracle.Reads => AppendEvents.None;
@@ -48,24 +52,37 @@ internal sealed class ControllerDecisions(Cluster cluster, Disturbances disturba
     {
         if (decided is { Request: { } request, Access.Who: { } who } && IsForwarded(request.ApiKey))
         {
-            _answers.Add((who.Host, DigestOf(request, decided.Response!, decided.Access.Version)));
+            _answers.Add((who, DigestOf(request, decided.Response!, decided.Access.Version)));
         }
+        _producerIds.OnDecided(decided);
         if (!_terms.TryGetValue(node.Value, out var term))
         {
             return;
         }
-        var (step, contactCount) = (new JudgedStep(decided, term, Now), term.Contacts.Count);
+        var step = new JudgedStep(decided, term, Now, cluster.Plan.Security);
+        var contactCount = term.Contacts.Count;
+        JudgeTakeover(step);
         term.Image = step.After;
         BrokerDecisions.Judge(step);
         TopicDecisions.Judge(step);
         ReplicaDecisions.Judge(step);
         FeatureDecisions.Judge(step);
-        AccessDecisions.Judge(step);
+        _mutations.Judge(step);
+        ConfigDecisions.Judge(step);
+        AclDecisions.Judge(step);
+        QuotaDecisions.Judge(step);
+        CredentialDecisions.Judge(step);
+        TokenDecisions.Judge(step, cluster.Plan);
+        if (step.HasRecords)
+        {
+            UnaskedChanges.Judge(step);
+        }
         if (step.HasRecords || term.Contacts.Count > contactCount)
         {
             JudgeFencing(step);
             PartitionDecisions.Judge(step);
         }
+        cluster.World.Promises.Count(PromiseId);
         if (step.Problem is { } problem)
         {
             var cause = step.Request is null ? "" : $" on {step.Request.ApiKey}";
@@ -76,13 +93,19 @@ internal sealed class ControllerDecisions(Cluster cluster, Disturbances disturba
 
     public void OnResponse(ServedCall call, IResponse response)
     {
+        if (call.Request is InitProducerIdRequest request
+            && response is InitProducerIdResponse { ErrorCode: ErrorCode.None } given
+            && _producerIds.Problem(call, request, given) is { } problem)
+        {
+            Fail(call.Node, $"the response to {call} is wrong: {problem}");
+        }
         var isInactive =
             call.Exchange.Policy.IsOfController && call.Errors is [] or [ErrorCode.NotController, ..];
-        if (IsForwarded(call.Api) && !isInactive && response.ThrottleTimeMs == 0
+        if (IsForwarded(call.Api) && !isInactive && response.ThrottleTimeMs == 0 && !MayBeLocal(call)
             && call.Errors is not [ErrorCode.RequestTimedOut or ErrorCode.ClusterAuthorizationFailed, ..]
             && call.Request is not ElectLeadersRequest { TopicPartitions: null }    // may have no error field
             && !_answers.Contains(
-                (call.Exchange.Remote.Host, DigestOf(call.Request, response, call.Exchange.Version))))
+                (call.Exchange.Access.Who, DigestOf(call.Request, response, call.Exchange.Version))))
         {
             Fail(call.Node, $"no controller has given the response to {call}");
         }
@@ -107,7 +130,34 @@ internal sealed class ControllerDecisions(Cluster cluster, Disturbances disturba
     private static bool IsForwarded(ApiKey api) =>
         api is ApiKey.CreateTopics or ApiKey.DeleteTopics or ApiKey.CreatePartitions or ApiKey.ElectLeaders
             or ApiKey.AlterPartitionReassignments or ApiKey.ListPartitionReassignments
-            or ApiKey.UpdateFeatures or ApiKey.UnregisterBroker;
+            or ApiKey.UpdateFeatures or ApiKey.UnregisterBroker or ApiKey.AlterConfigs
+            or ApiKey.IncrementalAlterConfigs or ApiKey.CreateAcls or ApiKey.DeleteAcls
+            or ApiKey.AlterClientQuotas or ApiKey.AlterUserScramCredentials or ApiKey.CreateDelegationToken
+            or ApiKey.RenewDelegationToken or ApiKey.ExpireDelegationToken;
+
+    /// <summary>A broker changes its loggers itself, and checks a change of its own config first.</summary>
+    private static bool MayBeLocal(ServedCall call) => call.Request switch
+    {
+        IncrementalAlterConfigsRequest request =>
+            request.Resources.Exists(it => MayBeLocal(call, it.ResourceType, it.ResourceName)),
+        AlterConfigsRequest request =>
+            request.Resources.Exists(it => MayBeLocal(call, it.ResourceType, it.ResourceName)),
+        _ => call.Errors is [ErrorCode.SecurityDisabled, ..],
+    };
+
+    private static bool MayBeLocal(ServedCall call, sbyte type, string name) =>
+        type == (sbyte)ConfigResourceType.BrokerLogger
+        || (name == $"{call.Node}" && call.Errors is [ErrorCode.InvalidRequest, ..]);
+
+    /// <summary>A controller's first decision must start from the metadata that the cluster has.</summary>
+    private void JudgeTakeover(JudgedStep step)
+    {
+        if (step.Term.Image is null && cluster.NewestMetadata is var newest
+            && newest.AppliedEnd == step.Before.AppliedEnd)
+        {
+            step.RequireSame("the new controller", ImageText.LinesOf(newest), ImageText.LinesOf(step.Before));
+        }
+    }
 
     private void JudgeFencing(JudgedStep step)
     {

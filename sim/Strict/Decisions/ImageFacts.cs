@@ -11,6 +11,13 @@ internal static class ImageFacts
 {
     public static bool HasElr(MetadataImage image) => image.FeatureLevel(Features.EligibleLeaderReplicas) > 0;
 
+    public static bool IsInternal(string topic) =>
+        topic is "__consumer_offsets" or "__transaction_state" or "__share_group_state";
+
+    public static bool IsTopicName(string name) =>
+        name is { Length: > 0 and <= 249 } and not ("." or "..")
+        && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-');
+
     public static bool IsActive(MetadataImage image, int broker) =>
         image.Broker(new NodeId(broker)) is { IsFenced: false, IsShuttingDown: false };
 

@@ -1,6 +1,9 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Node.Controller;
+using Testbed.Wire.Messages;
+using static Testbed.Sim.Oracles.Lines;
 
 namespace Testbed.Sim.Oracles;
 
@@ -19,17 +22,33 @@ internal static class ImageText
         + $"+{Join(it.AddingReplicas)}-{Join(it.RemovingReplicas)}, ISR {Join(it.Isr)}, ELR {Join(it.Elr)}, "
         + $"last leader {Join(it.LastKnownElr)}{(it.IsRecovering ? ", recovering" : "")}";
 
-    private static IEnumerable<string> LinesOf(MetadataImage image) =>
+    /// <summary>The default entity has an empty name, which must differ from an absent part.</summary>
+    public static string Of(QuotaEntity it) => $"({it.User ?? "-"}, {it.ClientId ?? "-"}, {it.Ip ?? "-"})";
+
+    public static string Of(UserScramCredentialRecord it) =>
+        $"credential {it.Name}/{it.Mechanism}, {it.Iterations} iterations, salt {Hex(it.Salt)}, "
+        + $"keys {Hex(it.StoredKey)} {Hex(it.ServerKey)}";
+
+    public static string Of(DelegationTokenRecord it) =>
+        $"token {it.TokenId} of {it.Owner} by {it.Requester} for {Join(it.Renewers)}, "
+        + $"from {it.IssueTimestamp} to {it.ExpirationTimestamp}, at most {it.MaxTimestamp}";
+
+    public static string Of(RegisterControllerRecord it) =>
+        $"controller {it.ControllerId} {it.IncarnationId} "
+        + Join(it.EndPoints.Select(static at => (at.Name, at.Host, at.Port)))
+        + Join(
+            it.Features.Select(static one => (one.Name, one.MinSupportedVersion, one.MaxSupportedVersion)));
+
+    public static IEnumerable<string> LinesOf(MetadataImage image) =>
     [
         $"features {Join(image.Features)}",
         $"next producer id {image.NextProducerId}",
-        $"ACLs {Join(image.Security.AccessControlEntries.Keys)}",
-        $"credentials {Join(image.Security.ScramCredentials.Keys)}",
-        .. image.Security.DelegationTokens.Select(
-            static it => $"token {it.Key} {it.Value.ExpirationTimestamp}"),
-        .. image.Controllers.Select(static it => $"controller {it.ControllerId} {it.IncarnationId}"),
+        .. image.Security.AccessControlEntries.Select(static it => $"{it.Key} {SenderRights.Read(it.Value)}"),
+        .. image.Security.ScramCredentials.Values.Select(Of),
+        .. image.Security.DelegationTokens.Values.Select(Of),
+        .. image.Controllers.Select(Of),
         .. image.AllConfigs.Select(static it => $"configs of {it.Key}: {Join(it.Value)}"),
-        .. image.Quotas.Select(static it => $"quotas of {it.Key}: {Join(it.Value)}"),
+        .. image.Quotas.Select(static it => $"quotas of {Of(it.Key)}: {Join(it.Value)}"),
         .. image.Brokers.Select(it =>
             $"broker {it.Id} in epoch {it.Epoch} {it.IncarnationId}, rack {it.Rack}, fenced {it.IsFenced}, "
             + $"stopping {it.IsShuttingDown}, {image.ReplicaCountOn(it.Id.Value)} replicas, "
@@ -39,5 +58,5 @@ internal static class ImageText
             it => $"{topic.Name}-{it.Index} {topic.Id}: {Of(it)}, directories {Join(it.Directories)}")),
     ];
 
-    private static string Join<T>(IEnumerable<T> items) => $"[{string.Join(',', items)}]";
+    private static string Hex(ReadOnlyMemory<byte> bytes) => Convert.ToHexString(bytes.Span);
 }

@@ -1,4 +1,6 @@
 using System.Collections.Generic;
+using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Node.Controller;
@@ -9,7 +11,8 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Compares images field by field. The records of a decision must give the image that the controller has
-/// decided, and the records of a snapshot must give the image from which they were made.
+/// decided, and the records of a snapshot must give the image from which they were made. A node's
+/// <see cref="DerivedState"/> must follow its image.
 /// </summary>
 internal sealed class ImagesAreComplete(Cluster cluster)
 {
@@ -19,6 +22,7 @@ internal sealed class ImagesAreComplete(Cluster cluster)
     private const int ComparedOneIn = 5;
 
     private readonly Dictionary<(NodeId Node, LeaderEpoch? Epoch, Offset End), MetadataImage> _decided = [];
+    private readonly Dictionary<NodeId, (MetadataImage Image, SecurityImage? Security)> _applied = [];
     private int _changeCount;
 
     public void OnDecided(NodeId node, ControllerStep step)
@@ -33,6 +37,7 @@ internal sealed class ImagesAreComplete(Cluster cluster)
             MetadataReplay.Apply(rebuilt, record);
         }
         Compare(node, step.After, rebuilt, "a snapshot");
+        Check(node, DerivedState.ProblemOfIndexes(step.After, cluster.Brokers));
         if (EpochOf(node) is { } epoch)
         {
             _decided[(node, epoch, step.After.AppliedEnd)] = step.After;
@@ -45,16 +50,40 @@ internal sealed class ImagesAreComplete(Cluster cluster)
         {
             Compare(node, decided, image, "the log");
         }
+        var last = _applied.GetValueOrDefault(node);
+        if (last.Image != image)    // a start or a snapshot has replaced the image
+        {
+            last = (image, null);
+            Check(node, DerivedState.ProblemOfIndexes(image, cluster.Brokers));
+        }
+        if (last.Security != image.Security && cluster.Plan.Security is { } plan
+            && cluster.Machine(node.Value).Running?.Authorizer is { Index: not null } authorizer)
+        {
+            HashSet<Acl> changed = [.. SenderRights.AclsOf(image.Security)];
+            changed.SymmetricExceptWith(SenderRights.AclsOf(last.Security ?? new SecurityImage()).ToList());
+            Check(node, DerivedState.ProblemOfAuthorizer(authorizer, plan, image.Security, changed));
+            last.Security = image.Security;
+        }
+        _applied[node] = last;
     }
 
     private LeaderEpoch? EpochOf(NodeId node) => cluster.Machine(node.Value).Running?.Metadata.Epoch;
 
     private void Compare(NodeId node, MetadataImage decided, MetadataImage read, string source)
     {
+        cluster.World.Promises.Count(PromiseId);
         if (ImageText.Difference(decided, read) is { } line)
         {
-            var words = $"{source} up to {decided.AppliedEnd} differs from the controller's image in: {line}";
-            cluster.World.Fail(new BrokenPromise(PromiseId, words), node);
+            Check(
+                node, $"{source} up to {decided.AppliedEnd} differs from the controller's image in: {line}");
+        }
+    }
+
+    private void Check(NodeId node, string? problem)
+    {
+        if (problem is not null)
+        {
+            cluster.World.Fail(new BrokenPromise(PromiseId, problem), node);
         }
     }
 }

@@ -1,13 +1,18 @@
 using System;
+using System.Collections.Generic;
+using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
+using Testbed.Sim.Plans;
 using Testbed.Wire;
 
 namespace Testbed.Sim.Oracles;
 
 /// <summary>A decision of the controller, and the first rule of the model that it breaks.</summary>
-internal sealed class JudgedStep(ControllerStep step, ControllerTerm term, Instant now)
+internal sealed class JudgedStep(
+    ControllerStep step, ControllerTerm term, Instant now, SecurityPlan? security)
 {
     /// <summary>
     /// A new controller may know for this long that a broker is dead, before it fences that broker.
@@ -17,6 +22,13 @@ internal sealed class JudgedStep(ControllerStep step, ControllerTerm term, Insta
     public IRequest? Request => step.Request;
 
     public IResponse? Response => step.Response;
+
+    /// <summary>Null unless a client has sent the request.</summary>
+    public Requester? Sender => step.Access.Who;
+
+    public string ClientId => step.Access.ClientId ?? "";
+
+    public short Version => step.Access.Version;
 
     public MetadataImage Before => step.Before;
 
@@ -40,9 +52,31 @@ internal sealed class JudgedStep(ControllerStep step, ControllerTerm term, Insta
 
     public void Require(bool isKept, string rule) => Problem ??= isKept ? null : rule;
 
+    public void RequireSame(string subject, IEnumerable<string> expected, IEnumerable<string> actual)
+    {
+        if (Lines.Difference(expected, actual) is { } difference)
+        {
+            Problem ??= $"{subject} {difference}";
+        }
+    }
+
+    /// <summary>
+    /// Whether the controller's committed ACLs deny the sender an operation. The oracles cannot read them
+    /// while the node starts, so the response is then believed.
+    /// </summary>
+    public bool IsDenied(AclOperation operation, AclResource type, string name, bool isToldDenied)
+    {
+        if (term.Machine.Running?.Metadata.Image is not { } committed || Sender is not { } sender)
+        {
+            return isToldDenied;
+        }
+        return !new SenderRights(security, committed.Security, sender.User, sender.Host)
+            .May(operation, type, name);
+    }
+
     /// <summary>
     /// Requires the error of one of the refusals that apply, or no error if none applies. Returns true for a
-    /// rightful success. The oracles of access judge denials and quotas.
+    /// rightful success. Other oracles judge denials and quotas.
     /// </summary>
     public bool Expect(ErrorCode error, params ReadOnlySpan<(bool Applies, ErrorCode Error)> refusals)
     {

@@ -24,8 +24,10 @@ internal static class ReplicaDecisions
                     }
                 }
                 break;
-            case (AssignReplicasToDirsRequest request, AssignReplicasToDirsResponse response):
-                BrokerDecisions.IsCurrent(step, request.BrokerId, request.BrokerEpoch, response.ErrorCode);
+            case (AssignReplicasToDirsRequest request, AssignReplicasToDirsResponse response)
+                when BrokerDecisions.IsCurrent(
+                    step, request.BrokerId, request.BrokerEpoch, response.ErrorCode):
+                JudgeDirectories(step, request, response);
                 break;
             case (ElectLeadersRequest request, ElectLeadersResponse response):
                 JudgeElections(step, request, response);
@@ -65,11 +67,16 @@ internal static class ReplicaDecisions
             return;
         }
         var after = step.After.Topic(topic)!.Partitions[before.Index];
-        var isr = change.NewIsrWithEpochs.ConvertAll(static member => member.BrokerId);
+        List<AlterPartitionRequestBrokerState> members =
+        [
+            .. change.NewIsrWithEpochs,
+            .. change.NewIsr.Select(static id => new AlterPartitionRequestBrokerState { BrokerId = id }),
+        ];
+        var isr = members.ConvertAll(static member => member.BrokerId);
         var isValid = sender == before.Leader.Value && isr.Contains(sender)
             && isr.Intersect(before.Replicas).Count() == isr.Count
             && (change.LeaderRecoveryState == 0 || (before.IsRecovering && isr.Count == 1));
-        var isEligible = change.NewIsrWithEpochs.TrueForAll(it =>
+        var isEligible = members.TrueForAll(it =>
             ImageFacts.IsOnline(image, before, it.BrokerId)
             && (it.BrokerEpoch == -1 || it.BrokerEpoch == image.Broker(new NodeId(it.BrokerId))!.Epoch));
         var isAhead =
@@ -96,6 +103,33 @@ internal static class ReplicaDecisions
                 after.Isr.SequenceEqual(before.Isr)
                     && after.PartitionEpoch > before.PartitionEpoch == (error == ErrorCode.IneligibleReplica),
                 "a refusal keeps the ISR, and exactly an ineligible replica ends the partition epoch");
+        }
+    }
+
+    private static void JudgeDirectories(
+        JudgedStep step, AssignReplicasToDirsRequest request, AssignReplicasToDirsResponse response)
+    {
+        var reports =
+            from directory in request.Directories
+            from topic in directory.Topics
+            from partition in topic.Partitions
+            select (directory.Id, topic.TopicId, partition.PartitionIndex);
+        var results = response.Directories.SelectMany(static it => it.Topics).SelectMany(it => it.Partitions);
+        foreach (var ((directory, topic, index), result) in reports.Zip(results))
+        {
+            var before = ImageFacts.Find(step.Before.Topic(topic), index);
+            if (step.Expect(
+                result.ErrorCode,
+                (step.Before.Topic(topic) is null, ErrorCode.UnknownTopicId),
+                (before is null, ErrorCode.UnknownTopicOrPartition),
+                (before?.Replicas.Contains(request.BrokerId) == false, ErrorCode.NotLeaderOrFollower)))
+            {
+                var after = step.After.Topic(topic)!.Partitions[index];
+                step.Require(
+                    after.Replicas.All(id => after.DirectoryOf(id)
+                        == (id == request.BrokerId ? directory : before!.DirectoryOf(id))),
+                    "exactly the sender's replica must get the reported directory");
+            }
         }
     }
 

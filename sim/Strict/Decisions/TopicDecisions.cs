@@ -13,8 +13,6 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 internal static class TopicDecisions
 {
-    private const int NameLengthMax = 249;
-
     public static void Judge(JudgedStep step)
     {
         switch (step.Request, step.Response)
@@ -29,11 +27,6 @@ internal static class TopicDecisions
                 break;
             case (DeleteTopicsRequest request, DeleteTopicsResponse response):
                 response.Responses.ForEach(result => JudgeDeletion(step, request, result));
-                break;
-            case (IncrementalAlterConfigsRequest { ValidateOnly: true }, _):
-            case (AlterConfigsRequest { ValidateOnly: true }, _):
-            case (AlterClientQuotasRequest { ValidateOnly: true }, _):
-                step.Require(!step.HasRecords, "a validation must change nothing");
                 break;
             default:
                 break;
@@ -56,15 +49,18 @@ internal static class TopicDecisions
             : topic.ReplicationFactor);
         var isMalformed = request.Topics.Count(it => it.Name == name) > 1 || name == MetadataQuorum.Topic
             || (given is not null && (topic.NumPartitions, topic.ReplicationFactor) != (-1, -1));
+        var isTooLarge = result.ErrorCode == ErrorCode.PolicyViolation
+            && request.Topics.Exists(static it => it.NumPartitions > Limits.PartitionsPerRequest);
         var hasGap = rows.Where(static (row, index) => row.PartitionIndex != index).Any();
         var isMade = step.Expect(
             result.ErrorCode,
             (isMalformed, ErrorCode.InvalidRequest),
             (!IsFreeName(image, name), ErrorCode.InvalidTopicException),
             (image.Topic(name) is not null, ErrorCode.TopicAlreadyExists),
+            (topic.Configs.Exists(static it => it.Value == "soon"), ErrorCode.InvalidConfig),
             (topic.Configs.Count > 0 && result.ErrorCode != ErrorCode.None, ErrorCode.InvalidConfig),
             (count < 1, ErrorCode.InvalidPartitions),
-            (count > Limits.PartitionsPerRequest, ErrorCode.PolicyViolation),
+            (count > Limits.PartitionsPerRequest || isTooLarge, ErrorCode.PolicyViolation),
             (given is null && !CanPlace(image, factor), ErrorCode.InvalidReplicationFactor),
             (hasGap || !CanUse(image, given, factor), ErrorCode.InvalidReplicaAssignment));
         if (RequireChange(step, name, isMade && !request.ValidateOnly) is { } made)
@@ -154,6 +150,10 @@ internal static class TopicDecisions
                     && hosts.DistinctBy(static host => host.Rack).Count() == racks
                     && it.Leader.Value == it.Replicas[0]),
                 "new replicas must be placed as requested, or else on distinct brokers and racks");
+            step.Require(
+                hosts.TrueForAll(host => host.Directories.Except(host.CordonedDirectories)
+                    .Contains(it.DirectoryOf(host.Id.Value))),
+                "a new replica must get a working directory that is not cordoned");
         }
         var leaders = int.Min(partitions.Count, HostsOf(image).Count(static it => it.IsActive));
         step.Require(
@@ -162,12 +162,12 @@ internal static class TopicDecisions
     }
 
     private static bool IsFreeName(MetadataImage image, string name) =>
-        name is { Length: > 0 and <= NameLengthMax } and not ("." or "..")
-        && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-')
+        ImageFacts.IsTopicName(name)
         && !image.Topics.Any(it => it.Name != name && it.Name.Replace('_', '.') == name.Replace('_', '.'));
 
     private static IEnumerable<BrokerImage> HostsOf(MetadataImage image) =>
-        image.Brokers.Where(static it => it.IsFenced || !it.IsShuttingDown);
+        image.Brokers.Where(static it =>
+            (it.IsFenced || !it.IsShuttingDown) && it.Directories.Except(it.CordonedDirectories).Any());
 
     private static bool CanPlace(MetadataImage image, long factor) =>
         factor >= 1 && factor <= HostsOf(image).Count() && HostsOf(image).Any(static it => it.IsActive);

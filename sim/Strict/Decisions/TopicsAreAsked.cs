@@ -58,6 +58,7 @@ internal sealed class TopicsAreAsked(World world, Disturbances disturbances)
         foreach (var topic in request.Topics)
         {
             _triedAt[topic.Name] = world.Now;
+            world.Promises.Count(PromiseId);
             if (!_allowed.Contains(ShapeOf(topic))
                 && !_internal.Contains((topic.Name, topic.ReplicationFactor)))
             {

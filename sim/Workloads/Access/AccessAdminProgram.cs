@@ -132,6 +132,12 @@ internal sealed class AccessAdminProgram(
             AclOperation.Describe, AclOperation.DescribeConfigs, AclOperation.AlterConfigs,
             AclOperation.Create, AclOperation.Delete, AclOperation.Alter,
         ];
+        if (_random.Chance(1, 8))
+        {
+            var owner = SimUsers.Principal(_tenants[_random.Below(_tenants.Count)].User);
+            var operation = _random.Chance(1, 2) ? AclOperation.CreateTokens : AclOperation.DescribeTokens;
+            return new(AclResource.User, owner, acl.Principal, operation);
+        }
         if (_random.Chance(3, 5))
         {
             acl = acl with { Operation = operations[_random.Below(operations.Length)] };

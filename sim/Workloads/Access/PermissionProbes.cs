@@ -140,6 +140,66 @@ internal sealed class PermissionProbes(
             may => may(Delete, Topic) || may(Delete, AclResource.Cluster)),
     ];
 
+    /// <summary>
+    /// The oracles of a strict plan judge these at the broker, including what they may show.
+    /// </summary>
+    private Probe[] OfLookups(Prng random, Uuid id) =>
+    [
+        () => Ask<MetadataResponse>(
+            new MetadataRequest
+            {
+                Topics = random.Chance(1, 3) ? null : [new() { Name = null, TopicId = id }],
+                AllowAutoTopicCreation = false,
+                IncludeTopicAuthorizedOperations = true,
+            }),
+        () => Ask<DescribeClusterResponse>(
+            new DescribeClusterRequest { IncludeClusterAuthorizedOperations = true }),
+        () => Ask<DescribeTopicPartitionsResponse>(
+            new DescribeTopicPartitionsRequest { ResponsePartitionLimit = 1 + random.Below(4) }),
+        () => Ask<ProduceResponse>(
+            new ProduceRequest { Acks = 1, TopicData = [new() { TopicId = id, PartitionData = [new()] }] }),
+        () => Ask<FetchResponse>(
+            new FetchRequest
+            {
+                ReplicaState = new() { ReplicaId = random.Chance(1, 2) ? -1 : AdminLine.UnknownNode },
+                Topics = [new() { TopicId = id, Partitions = [new() { FetchOffset = -1 }] }],
+            }),
+        () => Ask<ListOffsetsResponse>(
+            new ListOffsetsRequest
+            {
+                ReplicaId = AdminLine.UnknownNode,
+                Topics = [new() { Name = Name, Partitions = [new() { Timestamp = -1 }] }],
+            }),
+        () => Ask<OffsetForLeaderEpochResponse>(
+            new OffsetForLeaderEpochRequest { Topics = [new() { Topic = Name, Partitions = [new()] }] }),
+        () => Ask<DescribeConfigsResponse>(
+            new DescribeConfigsRequest
+            {
+                Resources = [new() { ResourceType = AnyConfigType(random), ResourceName = Name }],
+            }),
+        () => Ask<AlterConfigsResponse>(
+            new AlterConfigsRequest
+            {
+                Resources = [new() { ResourceType = AnyConfigType(random), ResourceName = Name }],
+                ValidateOnly = true,
+            }),
+        () => Ask<DescribeAclsResponse>(
+            new DescribeAclsRequest { ResourceTypeFilter = 1, Operation = 1, PermissionType = 1 }),
+        () => Ask<AlterReplicaLogDirsResponse>(
+            new AlterReplicaLogDirsRequest
+            {
+                Dirs = [new() { Topics = [new() { Name = Name, Partitions = [0] }] }],
+            }),
+    ];
+
+    private Probe[] OfTokens(TokenCalls tokens) =>
+    [
+        () => Ask<CreateDelegationTokenResponse>(tokens.Create(version: 3)),
+        () => Ask<RenewDelegationTokenResponse>(tokens.Renew()),
+        () => Ask<ExpireDelegationTokenResponse>(tokens.Expire()),
+        () => Ask<DescribeDelegationTokenResponse>(tokens.Describe()),
+    ];
+
     private Probe[] OfCluster =>
     [
         () => Send<DescribeLogDirsResponse>(
@@ -156,6 +216,19 @@ internal sealed class PermissionProbes(
             new AlterPartitionReassignmentsRequest(), may => may(Alter, AclResource.Cluster)),
         () => Send<UpdateFeaturesResponse>(
             new UpdateFeaturesRequest(), may => may(Alter, AclResource.Cluster)),
+        () => Send<ElectLeadersResponse>(
+            new ElectLeadersRequest { TopicPartitions = [], TimeoutMs = TimeoutMs },
+            may => may(Alter, AclResource.Cluster)),
+        () => Send<AlterUserScramCredentialsResponse>(
+            new AlterUserScramCredentialsRequest { Deletions = [new()] },
+            may => may(Alter, AclResource.Cluster)),
+        () => Send<DeleteAclsResponse>(
+            new DeleteAclsRequest { Filters = [new()] }, may => may(Alter, AclResource.Cluster)),
+        () => Send<AlterClientQuotasResponse>(
+            new AlterClientQuotasRequest { Entries = [new()] },
+            may => may(AlterConfigs, AclResource.Cluster)),
+        () => Send<DescribeQuorumResponse>(
+            new DescribeQuorumRequest(), may => may(Describe, AclResource.Cluster)),
         () => Send<UnregisterBrokerResponse>(
             new UnregisterBrokerRequest { BrokerId = AdminLine.UnknownNode },
             may => may(Alter, AclResource.Cluster)),
@@ -165,9 +238,20 @@ internal sealed class PermissionProbes(
 
     public EngineTask<IResponse?> SendAny(Prng random)
     {
-        Probe[] all = [.. OfGroups, .. OfTransactions, .. OfTopics, .. OfCluster];
+        var image = client.Expected.Oracles.NewestMetadata;
+        Probe[] all = random.Chance(1, 5) ? OfTokens(new TokenCalls(image, random)) :
+        [
+            .. OfGroups, .. OfTransactions, .. OfTopics, .. OfCluster,
+            .. OfLookups(random, image.Topic(Name)?.Id ?? AdminLine.UnknownId),
+        ];
         return all[random.Below(all.Length)]();
     }
+
+    private static sbyte AnyConfigType(Prng random) => (sbyte)(TopicType << random.Below(5));
+
+    private async EngineTask<IResponse?> Ask<T>(IRequest request)
+        where T : class, IResponse<T> =>
+        (await connection.Send<T>(request, new RequestOptions(TimeoutMs))).Response;
 
     private async EngineTask<IResponse?> Send<T>(
         IRequest request, Func<TenantRights, bool> needs, short? versionMax = null)

@@ -36,7 +36,12 @@ internal sealed class TenantProgram(
         {
             await client.Shard.Delay(_random.Between(1, plan.PauseMsMax));
             var call = new TenantCall(plan, ChooseBroker(), client.Expected.Now);
-            await (_random.Chance(1, 6) ? Intrude(call) : Work(call));
+            await (_random.Below(18) switch
+            {
+                < 3 => Intrude(call),
+                3 => ChangeUser(call),
+                _ => Work(call),
+            });
             if (plan.UsesTokens && _random.Chance(1, 4))
             {
                 await UseToken(new TokenAdmin(client.Cluster));
@@ -71,7 +76,8 @@ internal sealed class TenantProgram(
 
     private async EngineTask UseToken(TokenAdmin tokens)
     {
-        if (await tokens.Create(SimUsers.Principal(plan.User), [SimUsers.Admin], -1, TimeoutMs)
+        var lifetimeMs = _random.Chance(1, 2) ? -1 : _random.Between(1, 300);
+        if (await tokens.Create(SimUsers.Principal(plan.User), [SimUsers.Admin], lifetimeMs, TimeoutMs)
             is not { IsOk: true, Value: var token })
         {
             return;
@@ -79,7 +85,8 @@ internal sealed class TenantProgram(
         var credentials = SaslCredentials.DelegationToken(ScramMechanism.Sha256, token.Id, token.Hmac);
         await tokens.Renew(token.Hmac, -1, TimeoutMs);
         await TryToken(credentials);
-        await tokens.Expire(token.Hmac, -1, TimeoutMs);
+        await tokens.Expire(token.Hmac, _random.Chance(1, 2) ? -1 : 0, TimeoutMs);
+        await client.Shard.Delay(_random.Below(20));
         await TryToken(credentials);
     }
 
@@ -92,6 +99,13 @@ internal sealed class TenantProgram(
         {
             client.Shard.Trace.Mark(isServed ? "client.token-accepted" : "client.token-refused");
             oracles.Logins.OnTokenLogin(call, token.User, isServed);
+        }
+        var creation = new CreateDelegationTokenRequest();
+        if (isServed
+            && await connection.Send<CreateDelegationTokenResponse>(creation, new RequestOptions(TimeoutMs))
+            is { Response.ErrorCode: ErrorCode.None })
+        {
+            oracles.Logins.OnServed(call, "for a new token, although it logged in with a token");
         }
         connection.Close();
     }
@@ -125,6 +139,33 @@ internal sealed class TenantProgram(
             client.Shard.Trace.Mark(outlasts ? "client.session-outlasted" : "client.login-skipped");
         }
         connection.Close();
+    }
+
+    /// <summary>Logs in, and then again as another user with the right password (KIP-368).</summary>
+    private async EngineTask ChangeUser(TenantCall call)
+    {
+        var connection = Connect(call, ConnectionSecurity.Plaintext);
+        if (await LogIn(connection, Credentials(NewestGeneration))
+            && await LogIn(connection, SimUsers.Credentials(plan.Mechanism, SimUsers.App))
+            && await IsServed(connection))
+        {
+            oracles.Logins.OnServed(call, "after it had changed its user");
+        }
+        connection.Close();
+    }
+
+    private async EngineTask<bool> LogIn(BrokerConnection connection, SaslCredentials credentials)
+    {
+        var login = new SaslLogin(client.Shard, credentials);
+        for (var next = login.Begin(); next is not null;)
+        {
+            if (await Step(connection, next) is not { } response)
+            {
+                return false;
+            }
+            next = login.OnResponse(response);
+        }
+        return login.Problem is null;
     }
 
     private static async EngineTask<IResponse?> Step(BrokerConnection connection, IRequest request)

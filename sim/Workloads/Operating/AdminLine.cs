@@ -41,21 +41,33 @@ internal sealed class AdminLine(ClientContext client, Plan plan)
 
     public T OneOf<T>(params IReadOnlyList<T> values) => values[Random.Below(values.Count)];
 
+    /// <summary>Makes the entries of a request: mostly one, and at most three.</summary>
+    public List<T> Some<T>(Func<T> entry) => [.. Enumerable.Range(0, OneOf(1, 1, 2, 3)).Select(_ => entry())];
+
     /// <summary>Sends the request that fits a random version, mostly through a broker.</summary>
-    public EngineTask<T?> Send<T>(Func<short, IRequest> request)
+    public EngineTask<T?> Send<T>(Func<short, IRequest> request, int? broker = null)
+        where T : class, IResponse<T> =>
+        plan.Nodes.Count > 1 && Random.Chance(1, 8)
+            ? SendToController<T>(request)
+            : SendTo<T>(broker ?? OneOf(Brokers), request);
+
+    public EngineTask<T?> SendToController<T>(Func<short, IRequest> request)
+        where T : class, IResponse<T> =>
+        SendTo<T>(OneOf(plan.Controllers).Value, request, NodeProperties.ControllerPort);
+
+    public EngineTask<T?> SendTo<T>(int node, Func<short, IRequest> request, int port = NodeProperties.Port)
         where T : class, IResponse<T>
     {
         var api = ApiCatalogue.Of(T.Api);
-        var version = (short)Random.Between(api.LowestVersion, api.HighestStableVersion);
-        version = Random.Chance(1, 3) ? api.HighestStableVersion : version;
-        return plan.Nodes.Count > 1 && Random.Chance(1, 8)
-            ? SendToController<T>(request(version), version)
-            : SendTo<T>(OneOf(Brokers), request(version), version);
+        var version = Random.Chance(1, 3)
+            ? api.HighestStableVersion
+            : (short)Random.Between(api.LowestVersion, api.HighestStableVersion);
+        return SendTo<T>(node, request(version), version, port);
     }
 
-    public EngineTask<T?> SendToController<T>(IRequest request, short version = short.MaxValue)
+    public EngineTask<T?> SendToController<T>(IRequest request)
         where T : class, IResponse<T> =>
-        SendTo<T>(OneOf(plan.Controllers).Value, request, version, NodeProperties.ControllerPort);
+        SendTo<T>(OneOf(plan.Controllers).Value, request, port: NodeProperties.ControllerPort);
 
     /// <summary>Returns null if no response arrives.</summary>
     public async EngineTask<T?> SendTo<T>(

@@ -37,6 +37,15 @@ internal sealed class ClusterChanges(AdminLine line, ClusterAdminPlan plan)
             [.. TopicConfigs(line).Select(it => line.Slips() ? (it.Name, null) : it)]),
     });
 
+    /// <summary>Cordons one of a broker's directories, or none. The broker can still take replicas.</summary>
+    public async EngineTask Cordon()
+    {
+        var broker = line.OneOf(line.Brokers);
+        var disks = line.Plan.Nodes.First(it => it.Id == broker).Disks;
+        var cordoned = disks.Count > 1 && Random.Chance(2, 3) ? line.OneOf(disks) : null;
+        await Alter(ConfigResourceType.Broker, [$"{broker}"], [("cordoned.log.dirs", cordoned)]);
+    }
+
     /// <summary>Sets or lifts the replication throttles of all brokers. Returns true on success.</summary>
     public EngineTask<bool> Throttle(long? bytesPerSecond)
     {

@@ -1,3 +1,4 @@
+using System;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Models.Histories;
@@ -45,9 +46,42 @@ internal sealed class FlawedQuorumCalls(AdminLine line)
         }
     }
 
+    /// <summary>Sends an update of a real voter, with a wrong epoch, cluster or id, or no address.</summary>
+    public async EngineTask UpdateVoter(DescribeQuorumResponsePartitionData quorum)
+    {
+        var voter = line.OneOf(quorum.CurrentVoters);
+        var host = SimNode.HostOf(new NodeId(voter.ReplicaId));
+        var request = new UpdateRaftVoterRequest
+        {
+            ClusterId = ClusterId,
+            CurrentLeaderEpoch = quorum.LeaderEpoch,
+            VoterId = voter.ReplicaId,
+            VoterDirectoryId = voter.ReplicaDirectoryId,
+            Listeners = [new() { Name = "FORMER", Host = host, Port = NodeProperties.ControllerPort }],
+            KRaftVersionFeature = new() { MaxSupportedVersion = 1 },
+        };
+        line.OneOf<Action>(
+            () => request.CurrentLeaderEpoch--,
+            () => request.CurrentLeaderEpoch += 1_000,
+            () => request.ClusterId = "of-another-cluster",
+            () => request.VoterId = AdminLine.UnknownNode,
+            () => request.Listeners = [])();
+        var response = await line.SendTo<UpdateRaftVoterResponse>(
+            quorum.LeaderId, request, port: NodeProperties.ControllerPort);
+        if (response is { ErrorCode: ErrorCode.None })
+        {
+            var words = $"the leader of epoch {quorum.LeaderEpoch} took a flawed update of voter "
+                + $"{request.VoterId} in epoch {request.CurrentLeaderEpoch}";
+            line.Client.Check(new BrokenPromise("K13", words));
+        }
+    }
+
+    /// <summary>Sends any version in which the request fits.</summary>
     private async EngineTask<QuorumResponse?> Send<T>(NodeId leader, IRequest request)
-        where T : class, IResponse<T> =>
-        await line.SendTo<T>(leader.Value, request, port: NodeProperties.ControllerPort) is { } response
-            ? QuorumWire.Read(response)
-            : null;
+        where T : class, IResponse<T>
+    {
+        var version = request is FetchRequest ? line.OneOf<short>(15, 16, 18) : line.OneOf<short>(0, 1, 2);
+        var response = await line.SendTo<T>(leader.Value, request, version, NodeProperties.ControllerPort);
+        return response is null ? null : QuorumWire.Read(response);
+    }
 }

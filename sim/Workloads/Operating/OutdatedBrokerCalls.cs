@@ -27,15 +27,26 @@ internal sealed class OutdatedBrokerCalls(AdminLine line)
         _ = line.Random.Below(10) switch
         {
             0 => await line.SendToController<BrokerHeartbeatResponse>(
-                new BrokerHeartbeatRequest { BrokerId = id, BrokerEpoch = epoch, WantShutDown = true }),
+                _ => new BrokerHeartbeatRequest { BrokerId = id, BrokerEpoch = epoch, WantShutDown = true }),
             1 => await line.SendToController<AllocateProducerIdsResponse>(
                 new AllocateProducerIdsRequest { BrokerId = id, BrokerEpoch = epoch }),
             2 => await line.SendToController<AssignReplicasToDirsResponse>(
                 new AssignReplicasToDirsRequest { BrokerId = id, BrokerEpoch = epoch }),
             3 => await line.SendToController<BrokerRegistrationResponse>(Registration(leader)),
             _ => (IResponse?)await line.SendToController<AlterPartitionResponse>(
-                IsrChange(topic.Id, partition, leader)),
+                version => Fit(IsrChange(topic.Id, partition, leader), version)),
         };
+    }
+
+    /// <summary>Version 2 has no broker epochs in the ISR.</summary>
+    private static AlterPartitionRequest Fit(AlterPartitionRequest request, short version)
+    {
+        if (version == 2 && request.Topics[0].Partitions[0] is var change)
+        {
+            change.NewIsr = change.NewIsrWithEpochs.ConvertAll(static it => it.BrokerId);
+            change.NewIsrWithEpochs = [];
+        }
+        return request;
     }
 
     private BrokerRegistrationRequest Registration(BrokerImage other)

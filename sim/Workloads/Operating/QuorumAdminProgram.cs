@@ -32,6 +32,7 @@ internal sealed class QuorumAdminProgram(AdminLine line, QuorumAdminPlan plan)
                 if (line.Plan.Promises == PromiseScope.All)
                 {
                     _ = new FlawedQuorumCalls(line).Send(new(quorum.LeaderId), new(quorum.LeaderEpoch));
+                    _ = new FlawedQuorumCalls(line).UpdateVoter(quorum);
                 }
                 for (var count = line.OneOf(1, 1, 2); count > 0; count--)
                 {

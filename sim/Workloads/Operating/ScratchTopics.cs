@@ -32,7 +32,9 @@ internal sealed class ScratchTopics(AdminLine line)
     public async EngineTask Create() =>
         await line.Send<CreateTopicsResponse>(version => new CreateTopicsRequest
         {
-            Topics = OnceOrTwice(NewTopic()),
+            Topics = Random.Chance(1, 4)
+                ? [.. line.Some(NewTopic).DistinctBy(static it => it.Name.Replace('_', '.'))]
+                : OnceOrTwice(NewTopic()),
             TimeoutMs = TimeoutMs,
             ValidateOnly = version > 0 && Random.Chance(1, 4),
         });
@@ -73,11 +75,14 @@ internal sealed class ScratchTopics(AdminLine line)
     public async EngineTask Reassign()
     {
         var name = AnyName();
-        var (index, replicas) = (AnyIndex(name), Random.Chance(1, 4) ? null : Replicas(AnyFactor()));
+        var moves = line.Some(() => new AlterPartitionReassignmentsRequestReassignablePartition
+        {
+            PartitionIndex = AnyIndex(name),
+            Replicas = Random.Chance(1, 4) ? null : Replicas(AnyFactor()),
+        });
         await line.Send<AlterPartitionReassignmentsResponse>(version => new AlterPartitionReassignmentsRequest
         {
-            Topics =
-                [new() { Name = name, Partitions = [new() { PartitionIndex = index, Replicas = replicas }] }],
+            Topics = [new() { Name = name, Partitions = [.. moves.DistinctBy(it => it.PartitionIndex)] }],
             AllowReplicationFactorChange = version == 0 || Random.Chance(2, 3),
             TimeoutMs = TimeoutMs,
         });
@@ -111,7 +116,7 @@ internal sealed class ScratchTopics(AdminLine line)
         var name = NewName();
         await line.Send<MetadataResponse>(version => new MetadataRequest
         {
-            Topics = version > 0 && line.Slips() ? null : [new() { Name = name }],
+            Topics = version > 0 && line.Slips() ? null : [Named(name, version)],
             AllowAutoTopicCreation = version < 4 || Random.Chance(1, 2),
         });
         await line.Send<DescribeClusterResponse>(version => new DescribeClusterRequest
@@ -123,8 +128,22 @@ internal sealed class ScratchTopics(AdminLine line)
         {
             Topics = Random.Chance(1, 2) ? [] : [new() { Name = name }, new() { Name = AnyName() }],
             ResponsePartitionLimit = Random.Below(10),
-            Cursor = Random.Chance(1, 2) ? null : new() { TopicName = name, PartitionIndex = AnyIndex(name) },
+            Cursor = Random.Chance(1, 2) ? null : Cursor(line.OneOf(name, AnyName())),
         });
+    }
+
+    public async EngineTask MoveToDirectory()
+    {
+        var (name, broker) = (AnyName(), line.OneOf(line.Brokers));
+        var directory = new AlterReplicaLogDirsRequestAlterReplicaLogDir
+        {
+            Path = line.Slips()
+                ? "nowhere"
+                : line.OneOf(line.Plan.Nodes.First(it => it.Id == broker).AllDisks),
+            Topics = [new() { Name = name, Partitions = [AnyIndex(name)] }],
+        };
+        await line.SendTo<AlterReplicaLogDirsResponse>(
+            broker, _ => new AlterReplicaLogDirsRequest { Dirs = [directory] });
     }
 
     public async EngineTask Fill()
@@ -147,7 +166,8 @@ internal sealed class ScratchTopics(AdminLine line)
             if (response is { Responses: [{ PartitionResponses: [{ BaseOffset: > 0 } stored] }] }
                 && line.Slips())
             {
-                await Trim(topic, partition, Random.Between(stored.BaseOffset / 2, stored.BaseOffset));
+                var start = Random.Between(stored.BaseOffset / 2, stored.BaseOffset);
+                await Trim(topic, partition, line.OneOf(start, start, stored.BaseOffset + 2, -1));
             }
         }
     }
@@ -158,12 +178,20 @@ internal sealed class ScratchTopics(AdminLine line)
     private async EngineTask Trim(TopicImage topic, PartitionImage partition, long start)
     {
         var deletion = new DeleteRecordsRequestPartition { PartitionIndex = partition.Index, Offset = start };
-        await line.SendTo<DeleteRecordsResponse>(partition.Leader.Value, new DeleteRecordsRequest
+        await line.SendTo<DeleteRecordsResponse>(partition.Leader.Value, _ => new DeleteRecordsRequest
         {
             Topics = [new() { Name = topic.Name, Partitions = [deletion] }],
             TimeoutMs = AdminLine.TimeoutMs / 10,
         });
     }
+
+    /// <summary>Versions 10 and 11 have a field for the topic id, but must refuse it.</summary>
+    private MetadataRequestTopic Named(string name, short version) => version < 10 || Random.Chance(1, 2)
+        ? new() { Name = name }
+        : new() { Name = null, TopicId = line.Image.Topic(name)?.Id ?? AdminLine.UnknownId };
+
+    private DescribeTopicPartitionsRequestCursor Cursor(string name) =>
+        new() { TopicName = name, PartitionIndex = AnyIndex(name) };
 
     private CreateTopicsRequestCreatableTopic NewTopic()
     {

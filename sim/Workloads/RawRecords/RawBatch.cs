@@ -2,6 +2,7 @@ using System;
 using System.Buffers.Binary;
 using Testbed.Compression;
 using Testbed.Foundation;
+using Testbed.Wire;
 using Testbed.Wire.Records;
 
 namespace Testbed.Sim.Workloads;
@@ -25,7 +26,15 @@ internal sealed class RawBatch(int number, RecordBatchOptions options, int count
     /// <summary>The batch with the preceding sequence in the same epoch.</summary>
     public RawBatch? Previous { get; init; }
 
-    public bool IsCorrupt { get; init; }
+    public RawFlaw Flaw { get; init; }
+
+    /// <summary>The error with which a leader must refuse the batch, or None.</summary>
+    public ErrorCode Refusal => Flaw switch
+    {
+        RawFlaw.None => ErrorCode.None,
+        RawFlaw.Checksum => ErrorCode.CorruptMessage,
+        _ => ErrorCode.InvalidRecord,
+    };
 
     public byte[] Bytes { get; private set; } = [];
 
@@ -59,9 +68,14 @@ internal sealed class RawBatch(int number, RecordBatchOptions options, int count
         }
         var built = builder.Build();
         Bytes = built.Span.ToArray();
-        Bytes[^1] ^= (byte)(IsCorrupt ? 1 : 0);
         built.Release();
         builder.Release();
+        if (random.Chance(1, 4))    // the broker must overwrite both fields
+        {
+            RecordBatchPatch.SetPartitionLeaderEpoch(Bytes, random.Below(100));
+            RecordBatchPatch.SetCreateTime(Bytes, shard.WallMs + random.Between(-5_000, 5_000));
+        }
+        Spoil();
         return this;
     }
 
@@ -69,4 +83,50 @@ internal sealed class RawBatch(int number, RecordBatchOptions options, int count
         ? $"batch {number}"
         : $"batch {number} (producer {options.ProducerId}, epoch {options.ProducerEpoch}, "
             + $"sequence {options.BaseSequence})";
+
+    private void Spoil()
+    {
+        const byte Control = 0x20;
+        switch (Flaw)
+        {
+            case RawFlaw.Checksum:
+                Bytes[^1] ^= 1;
+                return;
+            case RawFlaw.Cut:
+                Bytes = Bytes[..^1];
+                return;
+            case RawFlaw.Twice:
+                Bytes = [.. Bytes, .. Bytes];
+                return;
+            case RawFlaw.BaseOffset:
+                RecordBatchPatch.SetBaseOffset(Bytes, 1);
+                return;
+            case RawFlaw.LastOffset:
+                BinaryPrimitives.WriteInt32BigEndian(Bytes.AsSpan(BatchLayout.LastOffsetDelta), count);
+                break;
+            case RawFlaw.Count:
+                BinaryPrimitives.WriteInt32BigEndian(Bytes.AsSpan(BatchLayout.LastOffsetDelta), count);
+                BinaryPrimitives.WriteInt32BigEndian(Bytes.AsSpan(BatchLayout.RecordsCount), count + 1);
+                break;
+            case RawFlaw.Control:
+                Bytes[BatchLayout.Attributes + 1] |= Control;
+                break;
+            default:
+                return;
+        }
+        RecordBatchPatch.RenewCrc(Bytes);
+    }
+}
+
+/// <summary>The reasons for which a leader must refuse a <see cref="RawBatch"/>.</summary>
+internal enum RawFlaw
+{
+    None,
+    Checksum,
+    Cut,
+    Twice,
+    BaseOffset,
+    LastOffset,
+    Count,
+    Control,
 }

@@ -56,8 +56,18 @@ internal sealed class RawFetchCheck(
     {
         var offset = position.Asked.FetchOffset;
         var isInside = offset >= then.Start.Value && offset <= then.HighWatermark.Value;
+        var (asked, epoch) = (position.Asked.CurrentLeaderEpoch, then.Epoch.Value);
+        var now = topic.Leadership(broker, position.Log)!.View;
         return (reply?.ErrorCode ?? ErrorCode.None) switch
         {
+            ErrorCode.FencedLeaderEpoch when asked >= 0 && asked < epoch => null,
+            ErrorCode.UnknownLeaderEpoch when asked > epoch => null,
+            ErrorCode.None when asked >= 0 && asked != epoch =>
+                $"accepts leader epoch {asked} in epoch {epoch}",
+            ErrorCode.None when position.HighWatermark > now.HighWatermark.Value =>
+                $"has the high watermark {position.HighWatermark}, which is only {now.HighWatermark}",
+            ErrorCode.None when reply is not null && reply.LastStableOffset != reply.HighWatermark =>
+                $"has the last stable offset {reply.LastStableOffset} without a transaction",
             ErrorCode.None when offset < then.Start.Value || offset == RawPosition.BeyondEnd =>
                 "has no error",
             ErrorCode.None when reply?.DivergingEpoch.EndOffset >= 0 => "denies a committed record's epoch",

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Sim.Oracles;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -32,8 +33,11 @@ internal sealed class RawFetcher(RawTopic topic)
         request.MaxBytes = topic.Any([0, random.Below(2_000), int.MaxValue, int.MaxValue]);
         request.IsolationLevel = (sbyte)random.Below(2);
         var check = new RawFetchCheck(topic, _broker, request, _positions);
-        var response = await topic.Send<FetchResponse>(_broker, request, _version);
-        var expected = isWrong ? ErrorCode.InvalidFetchSessionEpoch : ErrorCode.None;
+        var isMixed = !isWrong && request.SessionEpoch > 0 && _version >= 12 && random.Chance(1, 20);
+        var version = isMixed ? OtherNaming(_version) : _version;
+        var response = await topic.Send<FetchResponse>(_broker, request, version);
+        var expected = Answer.FirstOf(
+            (isWrong, ErrorCode.InvalidFetchSessionEpoch), (isMixed, ErrorCode.FetchSessionTopicIdError));
         var isLost = request.SessionEpoch > 0 && response?.ErrorCode == ErrorCode.FetchSessionIdNotFound;
         if (response is not null && response.ErrorCode != expected && !isLost)
         {
@@ -62,6 +66,9 @@ internal sealed class RawFetcher(RawTopic topic)
         }
         return position.Next;
     }
+
+    /// <summary>A session names its topics by id from version 13 on, and must not change that.</summary>
+    private static short OtherNaming(short version) => (short)(version == 12 ? 13 : 12);
 
     private FetchRequest Full()
     {
@@ -108,6 +115,7 @@ internal sealed class RawFetcher(RawTopic topic)
         var asked = new FetchRequestPartition
         {
             Partition = index,
+            CurrentLeaderEpoch = _version < 9 || random.Chance(1, 2) ? -1 : AnyEpoch(log),
             FetchOffset = offset,
             PartitionMaxBytes = random.Below(1 << random.Below(16)),
             LastFetchedEpoch = _version < 12 ? -1 : log.Records.GetValueOrDefault(offset - 1)?.Epoch ?? -1,
@@ -115,6 +123,11 @@ internal sealed class RawFetcher(RawTopic topic)
         return _positions[index] =
             new RawPosition(log, asked) { HighWatermark = earlier?.HighWatermark ?? -1 };
     }
+
+    /// <summary>A session keeps the epoch, which the next election then makes stale.</summary>
+    private int AnyEpoch(RawLog log) =>
+        (topic.Leadership(_broker, log)?.View.Epoch.Value ?? 0)
+        + (topic.Random.Chance(1, 8) ? topic.Any([-1, 1]) : 0);
 
     private FetchRequest RequestFor(IEnumerable<RawPosition> positions)
     {

@@ -44,7 +44,7 @@ internal sealed class RawLog(TopicPartition partition)
         foreach (var records in Records.Values.GroupBy(static record => record.Batch))
         {
             var batch = Made[records.Key];
-            var copiesMax = batch.IsCorrupt
+            var copiesMax = batch.Flaw != RawFlaw.None
                 ? 0
                 : Math.Min(batch.Chances, remembersProducers ? 1 : int.MaxValue);
             if (records.Count() % batch.Count != 0 || records.Count() > copiesMax * batch.Count)

@@ -68,6 +68,10 @@ internal sealed class RawLookups(RawTopic topic)
                 () => Agrees(log, asked, offset, reply.Timestamp, before!.CommittedEnd),
                 $"with {before!.CommittedEnd} committed, ListOffsets version {version} for {asked} returned "
                     + $"offset {offset} and timestamp {reply.Timestamp}");
+            log.Claim(
+                () => version < 4 || asked is not (>= 0 or MaxTimestamp)
+                    || reply.LeaderEpoch == (log.Records.GetValueOrDefault(offset)?.Epoch ?? -1),
+                $"ListOffsets for {asked} said that offset {offset} has leader epoch {reply.LeaderEpoch}");
         }
     }
 

@@ -95,8 +95,7 @@ internal sealed class RawProducer(RawTopic topic)
         var leads = topic.StillLeads(broker, sequence.Log, leadership);
         return error switch
         {
-            ErrorCode.None => !batch.IsCorrupt,
-            ErrorCode.CorruptMessage => batch.IsCorrupt,
+            ErrorCode.None or ErrorCode.CorruptMessage or ErrorCode.InvalidRecord => error == batch.Refusal,
             ErrorCode.OutOfOrderSequenceNumber => batch.Options.ProducerId >= 0
                 && !(leads && part.IsInOrder && sequence.IsRecent(batch) && topic.RemembersProducers),
             ErrorCode.InvalidProducerEpoch => sequence.IsOfOldEpoch(batch),
@@ -119,6 +118,10 @@ internal sealed class RawProducer(RawTopic topic)
                 () => Enumerable.Range(0, batch.Count).All(
                     i => log.Records.GetValueOrDefault(offset + i)?.Batch == batch.Number),
                 $"{batch} was acknowledged at offset {offset}");
+            log.Claim(
+                () => reply.LogAppendTimeMs == -1 || reply.LogAppendTimeMs == Enumerable.Range(0, batch.Count)
+                    .Max(i => log.Records.GetValueOrDefault(offset + i)?.TimestampMs),
+                $"{batch} was acknowledged with the timestamp {reply.LogAppendTimeMs}");
         }
         else if (reply.ErrorCode is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.InvalidProducerEpoch
             or ErrorCode.NotEnoughReplicas or ErrorCode.InvalidTimestamp)

@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Workloads;
@@ -28,13 +29,13 @@ internal sealed class RawRecordsProgram(ClientContext client, RawTopic topic)
         {
             var next = (await client.Topics.FindStart(log.Partition)).Value;
             var end = (await client.FindEnd(log.Partition)).Value;
-            while (next < end && !client.Expected.IsDamaged)
+            while (next < end && topic.Excuse == Excuse.None)
             {
                 var from = next;
                 next = await new RawFetcher(topic).ReadFrom(log, from);
                 await client.Shard.Delay(next == from ? RetryMs : 0);
             }
-            if (!client.Expected.IsDamaged
+            if (client.Judges(RawLog.PromiseId, topic.Excuse)
                 && log.Problems(topic.RemembersProducers).FirstOrDefault() is { } problem)
             {
                 topic.Fail($"{log.Partition}: {problem}", RawLog.PromiseId);

@@ -24,7 +24,8 @@ internal sealed class RawSequence(RawTopic topic, RawLog log, long producer)
         var choice = topic.Random.Below(32);
         if (producer < 0 || choice < 8)
         {
-            return Make(RecordBatchOptions.Default, null, isCorrupt: choice == 0);
+            var flaw = choice < 2 ? (RawFlaw)topic.Random.Between(1, (int)RawFlaw.Control) : RawFlaw.None;
+            return Make(RecordBatchOptions.Default, null, flaw);
         }
         if (choice < 14 && _sequenced.Count > 0)
         {
@@ -73,7 +74,7 @@ internal sealed class RawSequence(RawTopic topic, RawLog log, long producer)
         }
     }
 
-    private RawBatch Make(RecordBatchOptions options, RawBatch? previous, bool isCorrupt = false)
+    private RawBatch Make(RecordBatchOptions options, RawBatch? previous, RawFlaw flaw = RawFlaw.None)
     {
         var random = topic.Random;
         var codec =
@@ -82,7 +83,7 @@ internal sealed class RawSequence(RawTopic topic, RawLog log, long producer)
             new RawBatch(log.Made.Count, options with { Codec = codec }, 1 + random.Below(RecordsMax))
         {
             Previous = previous,
-            IsCorrupt = isCorrupt,
+            Flaw = flaw,
         });
         return log.Made[^1].Fill(topic.Shard, random);
     }

@@ -4,6 +4,7 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
+using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
@@ -26,6 +27,8 @@ internal sealed class RawTopic(ClientContext client, Cluster cluster, IReadOnlyL
     public string Name => logs[0].Partition.Topic;
 
     public Uuid Id => cluster.Oracles.NewestMetadata.Topic(Name)?.Id ?? Uuid.Zero;
+
+    public Excuse Excuse => client.Expected.ExcuseFor(Name);
 
     public bool IsMoved => cluster.Plan.Clients.Any(one => one is MoverPlan && one.Topic == Name);
 
@@ -65,11 +68,15 @@ internal sealed class RawTopic(ClientContext client, Cluster cluster, IReadOnlyL
         {
             await client.Cluster.Refresh(Shard.Now.PlusMs(TimeoutMs));    // the broker may be unknown
         }
+        if (outcome.HasResponse)
+        {
+            client.Expected.Promises.Count(PromiseId, Excuse);
+        }
         return outcome.Response;
     }
 
     public void Fail(string problem, string promise = PromiseId) =>
-        client.Check(client.Expected.IsDamaged ? null : new BrokenPromise(promise, problem));
+        client.Check(Excuse == Excuse.None ? new BrokenPromise(promise, problem) : null);
 
     private (NodeId Node, LeaderEpoch Epoch)? LeaderOf(RawLog log) =>
         cluster.Oracles.NewestMetadata.Topic(Name)?.Partitions.ElementAtOrDefault(log.Partition.Partition)

@@ -1,0 +1,55 @@
+using System;
+using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Node.Replication;
+using Testbed.Sim.Plans;
+using Testbed.Wire;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>A call whose response is just being sent, with the state of its node at that moment.</summary>
+internal sealed record Answer(ServedCall Call, Testbed.Node.Node Node, Plan Plan, Instant Now)
+{
+    public MetadataImage Image => Node.Metadata.Image;
+
+    public short Version => Call.Exchange.Version;
+
+    /// <summary>Whether the node has responded without waiting, so that its state has not changed.</summary>
+    public bool IsImmediate => Call.BeganAt == Now;
+
+    public SenderRights Rights => field ??=
+        new(Plan.Security, Image.Security, Call.Exchange.Access.Who!.User, Call.Exchange.Remote.Host);
+
+    /// <summary>Returns the error of the first refusal that applies, or None.</summary>
+    public static ErrorCode FirstOf(params ReadOnlySpan<(bool Applies, ErrorCode Error)> refusals)
+    {
+        foreach (var (applies, error) in refusals)
+        {
+            if (applies)
+            {
+                return error;
+            }
+        }
+        return ErrorCode.None;
+    }
+
+    public Partition? Replica(TopicImage? topic, int index) =>
+        topic is null ? null : Node.Partitions.Find(topic.Id, index);
+
+    /// <summary>Returns the error for a request that needs a working replica in the client's epoch.</summary>
+    public ErrorCode RefusalOfReplica(TopicImage? topic, int index, int epoch, bool needsLeader)
+    {
+        if (Replica(topic, index) is not { } replica)
+        {
+            return ImageFacts.Find(topic, index) is null
+                ? ErrorCode.UnknownTopicOrPartition
+                : ErrorCode.NotLeaderOrFollower;
+        }
+        return FirstOf(
+            (replica.Log.IsOffline, ErrorCode.KafkaStorageError),
+            (!replica.IsLeader && (needsLeader || replica.Epoch.Value < 0), ErrorCode.NotLeaderOrFollower),
+            (!replica.IsLeader && replica.IsLocked, ErrorCode.ReplicaNotAvailable),
+            (epoch >= 0 && epoch < replica.Epoch.Value, ErrorCode.FencedLeaderEpoch),
+            (epoch >= 0 && epoch > replica.Epoch.Value, ErrorCode.UnknownLeaderEpoch));
+    }
+}
