@@ -16,7 +16,10 @@ internal static class EngineAreas
             "Node/Replication", "Node/Followers", "Node/Requests/Fetching", "Node/Controller/Partitions",
             "Log/Epochs"]),
         ("quorum", ["Node/Quorum", "Node/Requests/Quorum"]),
-        ("shares", ["Node/Shares", "Node/Groups/Share", "Node/Coordinators/Shares", "Node/Requests/Shares"]),
+        ("shares", [
+            "Node/Shares", "Node/ShareLeaders", "Node/Groups/Share", "Node/Coordinators/Shares",
+            "Node/Requests/Shares",
+        ]),
         ("streams", ["Node/Groups/Streams"]),
         ("groups", ["Node/Groups", "Node/Coordinators", "Node/Requests/Groups"]),
         ("transactions", ["Node/Transactions", "Node/Requests/Transactions", "Log/Producers"]),

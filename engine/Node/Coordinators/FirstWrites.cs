@@ -17,7 +17,9 @@ internal sealed class FirstWrites : IDeadlineSink<FirstWrite>
     private const long LifetimeMs = 120_000;
 
     private readonly IShard _shard;
-    private readonly SortedDictionary<(TopicPartition Partition, long Producer), FirstWrite> _guards = [];
+
+    // One guard for each epoch, so that a fenced producer's batch does not replace its successor's guard.
+    private readonly SortedDictionary<(TopicPartition, long Producer), List<FirstWrite>> _guards = [];
     private readonly DeadlineQueue<FirstWrite> _expiries;
 
     public FirstWrites(IShard shard)
@@ -30,41 +32,53 @@ internal sealed class FirstWrites : IDeadlineSink<FirstWrite>
     public FirstWrite Begin(Partition partition, ProducerStamp producer, int sequence)
     {
         var key = (partition.Name, producer.Id.Value);
-        if (_guards.TryGetValue(key, out var known)
-            && known.Producer == producer
-            && known.TopicId == partition.TopicId)
+        if (_guards.GetValueOrDefault(key)?.Find(it => it.Producer == producer) is { } known)
         {
-            sequence = known.SequenceMin = Math.Min(known.SequenceMin, sequence);
+            if (known.TopicId == partition.TopicId)
+            {
+                sequence = Math.Min(known.SequenceMin, sequence);
+                known.SequenceMin = sequence;
+            }
             if (IsValid(known, partition))
             {
                 return known;
             }
+            _expiries.Remove(known.Expiry);
+            OnDeadline(known);
         }
         var guard = new FirstWrite(partition.Name, producer, partition.Leading)
         {
             SequenceMin = sequence,
             TopicId = partition.TopicId,
         };
-        OnMarker(partition.Name, producer.Id);
         guard.Expiry = _expiries.Add(_shard.Now.PlusMs(LifetimeMs), guard);
-        _guards.Add(key, guard);
+        _guards.TryAdd(key, []);
+        _guards[key].Add(guard);
         return guard;
     }
 
     /// <summary>Whether the partition has had no marker of the producer and no other leader since.</summary>
     public bool IsValid(FirstWrite guard, Partition partition) =>
         guard.Leadership == partition.Leading
-        && _guards.GetValueOrDefault((guard.Partition, guard.Producer.Id.Value)) == guard;
+        && _guards.GetValueOrDefault((guard.Partition, guard.Producer.Id.Value))?.Contains(guard) == true;
 
     public void OnMarker(TopicPartition partition, ProducerId producer)
     {
-        if (_guards.Remove((partition, producer.Value), out var guard))
+        if (_guards.Remove((partition, producer.Value), out var guards))
         {
-            _expiries.Remove(guard.Expiry);
+            guards.ForEach(guard => _expiries.Remove(guard.Expiry));
         }
     }
 
-    public void OnDeadline(FirstWrite row) => _guards.Remove((row.Partition, row.Producer.Id.Value));
+    public void OnDeadline(FirstWrite row)
+    {
+        var key = (row.Partition, row.Producer.Id.Value);
+        _guards[key].Remove(row);
+        if (_guards[key] is [])
+        {
+            _guards.Remove(key);
+        }
+    }
 }
 
 /// <summary>The guard of one producer in one partition.</summary>

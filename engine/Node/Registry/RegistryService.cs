@@ -15,7 +15,7 @@ namespace Testbed.Node.Registry;
 /// </summary>
 internal sealed class RegistryService
 {
-    public const string Topic = RegistryTraffic.Topic;
+    public const string Topic = OwnClients.RegistryTopic;
 
     private const long RetryMs = 50;
     private const long RacePauseMsMax = 4;
@@ -52,7 +52,7 @@ internal sealed class RegistryService
             ClusterId = _node.ClusterId,
         };
         var deadline = Shard.Now.PlusMs(RegistryLimits.RequestMs);
-        var response = await Serve(new Pending(core, core.IsCheap ? null : worker, request.Method, deadline));
+        var response = await Serve(new Pending(core, core.IsCheap ? null : worker, request, deadline));
         Shard.Trace.Emit(new RegistryResponded(request.Method, request.Target, response.Status));
         return response;
     }
@@ -103,14 +103,19 @@ internal sealed class RegistryService
         {
             var decision = await Decide(call);
             var view = call.Decided!.Value.View;
-            if (view.End > doubtfulEnd && (call.Method == "DELETE" || decision.Response.Status != 200))
+            if (view.End > doubtfulEnd
+                && (call.Request.Method == "DELETE" || decision.Response.Status != 200))
             {
-                break;    // a second deletion could hit another version, and a refusal could be untrue
+                // A second deletion could hit another version, and a refusal could be untrue.
+                Shard.Trace.Mark("registry-outcome-unknown");
+                break;
             }
             if (decision.Records is [])
             {
                 return decision.Response;
             }
+            Invariant.Assert(decision.Response.Status is 200 or 204);
+            Shard.Trace.EmitIfListening(new RegistryAppending(call.Request, view.End, decision.Records));
             if (await _writer.Append(view, decision.Records) is not { } failure)
             {
                 // The next write needs these records, and so does a consumer during an outage.
@@ -145,7 +150,8 @@ internal sealed class RegistryService
         return last.Decision;
     }
 
-    private sealed record Pending(RegistryCore Core, RegistryWorker? Worker, string Method, Instant Deadline)
+    private sealed record Pending(
+        RegistryCore Core, RegistryWorker? Worker, RegistryRequest Request, Instant Deadline)
     {
         public (RegistryView View, RegistryDecision Decision)? Decided { get; set; }
     }

@@ -111,3 +111,24 @@ internal readonly record struct ShareSessionClosed(string Group, string Member) 
         fields.Add("member", Member);
     }
 }
+
+/// <summary>A fetch has waited until its deadline, although records were available.</summary>
+internal readonly record struct ShareFetchOverslept(ShareKey Key) : ITraceEvent
+{
+    public string Name => "share-fetch-overslept";
+
+    public void Describe(ITraceFields fields) => fields.Add("share", $"{Key}");
+}
+
+/// <summary>A share coordinator has loaded a partition. Listeners must not keep the table.</summary>
+internal readonly record struct ShareStatesLoaded(TopicPartition Partition, ShareStateTable Table)
+    : ITraceEvent
+{
+    public string Name => "share-states-loaded";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("partition", Partition.Partition);
+        fields.Add("shares", Table.Keys.Count);
+    }
+}

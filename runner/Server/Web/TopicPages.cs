@@ -114,7 +114,8 @@ internal sealed class TopicPages(WebCall call, ClientSession session)
         }));
     }
 
-    private static bool IsInternal(TopicDescription it) => it.IsInternal || it.Name == RegistryTraffic.Topic;
+    private static bool IsInternal(TopicDescription it) =>
+        it.IsInternal || it.Name == OwnClients.RegistryTopic;
 
     private async Task<TopicDescription> UsersTopic()
     {

@@ -56,7 +56,11 @@ internal sealed class ShareStatePartition : ICoordinatorPartition, IWork
 
     public void Clear() => _table = NewTable();
 
-    public void OnLoaded() => Arm();
+    public void OnLoaded()
+    {
+        _node.Shard.Trace.Emit(new ShareStatesLoaded(Led.Partition.Name, _table));
+        Arm();
+    }
 
     public void OnClosed()
     {

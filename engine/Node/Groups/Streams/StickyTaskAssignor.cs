@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Foundation;
 
 namespace Testbed.Node.Groups;
 
@@ -54,6 +55,7 @@ internal sealed class StickyTaskAssignor
         Prefer(task => WithState(task).Select(_loads.LeastLoadedBeside));
         left.Sort();    // spreads each subtopology over the members
         left.ForEach(task => _loads.Add(_loads.LeastLoadedFor(task), task));
+        Invariant.Assert(_loads.Tasks.Sum(static it => it.Count) == total);
 
         void Prefer(Func<StreamsTask, IEnumerable<int>> candidates) =>
             left.RemoveAll(task => candidates(task).Any(member => TryAdd(member, task)));

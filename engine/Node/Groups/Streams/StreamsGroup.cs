@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
+using Testbed.Foundation;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -108,6 +109,7 @@ internal sealed class StreamsGroup(string id)
     {
         foreach (var task in HeldBy(memberId))
         {
+            Invariant.Assert(HoldersOf(task).Contains(memberId));
             _holders.Put(task, HoldersOf(task).Remove(memberId) is [_, ..] others ? others : null);
         }
         _holdings.Put(memberId, holding);

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Foundation;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -27,6 +28,7 @@ internal sealed class StreamsHeartbeats(
     public StreamsGroupHeartbeatResponse Apply(StreamsHeartbeat beat, GroupChanges changes)
     {
         var request = beat.Request;
+        Invariant.Assert(beat.IsJoining || group.Find(request.MemberId) is not null);
         if (group.Members.Count == 0)
         {
             _shutdownBy = null;

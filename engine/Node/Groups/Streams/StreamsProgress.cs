@@ -16,12 +16,14 @@ internal sealed class StreamsProgress(StreamsGroup group, StreamsTargets targets
     /// <param name="changes">Collects the resulting records.</param>
     public void Advance(StreamsMember member, IReadOnlySet<StreamsTask>? owned, GroupChanges changes)
     {
+        Invariant.Assert(group.Find(member.Id) is not null);
         var before = group.HoldingOf(member.Id);
         var next = group.IsReconciled(member) ? before : new Reconciliation<StreamsTask>(
             group.AssignmentEpoch, group.TargetOf(member.Id), owned, task => group.IsTaken(task, member))
             .Next(before);
         if (!ReferenceEquals(next, before))
         {
+            AssertLegal(member, before, next);
             changes.Add(StreamsRecords.Holding(group.Id, member.Id, next));
             RestartRebalanceTimeout(member);
         }
@@ -43,10 +45,26 @@ internal sealed class StreamsProgress(StreamsGroup group, StreamsTargets targets
     {
         foreach (var memberId in memberIds)
         {
+            Invariant.Assert(group.Find(memberId) is not null);
             _sessions.Forget(memberId);
             changes.Add(StreamsRecords.DeleteMember(group.Id, memberId));
+            Invariant.Assert(group.Find(memberId) is null);
         }
         targets.Update(haveMembersChanged: memberIds.Count > 0, changes);
+    }
+
+    /// <summary>A member keeps its epoch and gets no task until it has closed its revoked tasks.</summary>
+    private void AssertLegal(StreamsMember member, Holding<StreamsTask> before, Holding<StreamsTask> next)
+    {
+        var isRevoking = next.State == MemberState.UnrevokedPartitions;
+        Invariant.Assert(isRevoking == next.Revoking.Count > 0);
+        Invariant.Assert(next.Epoch == (isRevoking ? before.Epoch : group.AssignmentEpoch));
+        foreach (var task in next.Assigned.Keys)
+        {
+            Invariant.Assert(group.TargetOf(member.Id).Contains(task));
+            Invariant.Assert(
+                before.Assigned.ContainsKey(task) || (!isRevoking && !group.IsTaken(task, member)));
+        }
     }
 
     private void Renew(StreamsMember member) =>

@@ -54,6 +54,7 @@ internal sealed class StreamsTargets(StreamsGroup group, IGroupHost host)
         if (haveMembersChanged || (group.Members.Count > 0 && Inputs() != group.Inputs))
         {
             changes.Add(StreamsRecords.NextEpoch(group, Inputs()));
+            Invariant.Assert(group.Inputs == Inputs());
         }
         if (Due <= host.Now)
         {
@@ -68,6 +69,7 @@ internal sealed class StreamsTargets(StreamsGroup group, IGroupHost host)
 
     private void Assign(GroupChanges changes)
     {
+        Invariant.Assert(group.Epoch > group.AssignmentEpoch);
         var targets = StickyTaskAssignor.Assign(
             [.. group.Members.Select(member => (member.ProcessId, group.TargetOf(member.Id)))],
             Layout,
@@ -80,5 +82,6 @@ internal sealed class StreamsTargets(StreamsGroup group, IGroupHost host)
             }
         }
         changes.Add(StreamsRecords.AssignmentEpoch(group, host.WallMs));
+        Invariant.Assert(group.Epoch == group.AssignmentEpoch);
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Foundation;
 
 namespace Testbed.Node.Groups;
 
@@ -42,6 +43,7 @@ internal sealed class TaskLoads
 
     public void Add(int member, StreamsTask task)
     {
+        Invariant.Assert(!HasCopy(member, task));
         var process = _processOf[member];
         _byLoad.Remove(process);
         process.Members.Remove((Tasks[member].Count, member));

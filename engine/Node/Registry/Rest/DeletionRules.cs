@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using System.Text.Json.Nodes;
+using Testbed.Foundation;
 
 namespace Testbed.Node.Registry;
 
@@ -43,9 +44,11 @@ internal sealed class DeletionRules(RestCall call, string subject)
 
     private void Delete(List<StoredSchema> versions, RegistryRecord softDeletion)
     {
+        Invariant.Assert(versions.Count > 0);
+        Invariant.Assert(versions.TrueForAll(it => it.IsDeleted == _isPermanent));
         call.RequireWritable(subject);
         RequireUnreferenced(versions);
-        RemoveRivals(versions);
+        call.RemoveRivals(versions);
         if (!_isPermanent)
         {
             call.Records.Add(softDeletion);
@@ -61,23 +64,6 @@ internal sealed class DeletionRules(RestCall call, string subject)
         if (isLast && _state.Modes.ContainsKey(subject))
         {
             call.Records.Add(RegistryRecord.Mode(subject, null));
-        }
-    }
-
-    /// <summary>
-    /// Removes the overruled records with the ids of these versions. Otherwise they would take over the ids
-    /// when compaction removes the records that have overruled them.
-    /// </summary>
-    private void RemoveRivals(List<StoredSchema> versions)
-    {
-        var ids = versions.Select(static it => (it.Context, it.Id)).ToHashSet();
-        foreach (var rival in _state.Overruled.Values.Where(it => ids.Contains((it.Context, it.Id))))
-        {
-            call.Records.Add(RegistryRecord.Tombstone(rival));
-            if (_state.Find(rival.Subject, rival.Version) is { } valid)
-            {
-                call.Records.Add(RegistryRecord.Of(valid));
-            }
         }
     }
 

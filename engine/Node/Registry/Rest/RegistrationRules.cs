@@ -148,9 +148,15 @@ internal sealed class RegistrationRules(RestCall call, string subject, JsonEleme
         // Replay would overrule a record that gives an id another text.
         var holder = _state.ById[(_context, schema.Id)].Min ?? schema;
         Invariant.Assert(holder.Content.Text == schema.Content.Text);
+        Invariant.Assert((_state.Find(subject, schema.Version) ?? schema).Id == schema.Id);
+        Invariant.Assert(!schema.IsDeleted);
         if (!_state.ContextAt(_context).IsListed)
         {
             call.Grow(RegistryRecord.Context(_context, exists: true));
+        }
+        if (_state.Find(subject, schema.Version) is { } replaced)
+        {
+            call.RemoveRivals([replaced]);
         }
         call.Grow(RegistryRecord.Of(schema));
         return schema;

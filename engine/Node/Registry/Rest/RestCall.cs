@@ -81,6 +81,23 @@ internal sealed record RestCall(
         Records.Add(record);
     }
 
+    /// <summary>
+    /// Call before the records of versions are replaced. Removes the overruled records with their ids, which
+    /// would otherwise take over the ids when compaction removes the records that have overruled them.
+    /// </summary>
+    public void RemoveRivals(List<StoredSchema> versions)
+    {
+        var ids = versions.Select(static it => (it.Context, it.Id)).ToHashSet();
+        foreach (var rival in State.Overruled.Values.Where(it => ids.Contains((it.Context, it.Id))))
+        {
+            Records.Add(RegistryRecord.Tombstone(rival));
+            if (State.Find(rival.Subject, rival.Version) is { } valid)
+            {
+                Records.Add(RegistryRecord.Of(valid));
+            }
+        }
+    }
+
     /// <summary>Refuses fields of missing features. Empty ones pass, because clients send them.</summary>
     public static void Refuse(JsonElement body, params string[] names)
     {

@@ -13,6 +13,7 @@ internal sealed class SchemaChecks(IReadOnlyList<ISchemaFormat> formats)
 {
     private readonly Dictionary<(long Offset, Guid Schema, string Level), List<string>> _reasons = [];
     private List<ReferencedSchema> _references = [];
+    private (string Type, string Text) _source;
     private IParsedSchema? _candidate;
 
     public IEnumerable<string> Types => formats.Select(static it => it.Name);
@@ -22,10 +23,15 @@ internal sealed class SchemaChecks(IReadOnlyList<ISchemaFormat> formats)
     {
         var format = FormatOf(given);
         var references = ReferenceWalk.Resolve(state, subject, given);
-        if (_candidate is null || !references.SequenceEqual(_references))
+
+        // A request without a text stands for the latest version, which may change between two attempts.
+        if (_candidate is null || _source != (given.Type, given.Text)
+            || !references.SequenceEqual(_references))
         {
             _reasons.Clear();
-            (_candidate, _references) = (format.Parse(given.Text, references), references);
+            _candidate = format.Parse(given.Text, references);
+            _source = (given.Type, given.Text);
+            _references = references;
         }
         return Rewritten(given, _candidate, normalizes);
     }

@@ -111,12 +111,13 @@ internal sealed record RegistryState
         SizeBytes = SizeBytes + growth,
     };
 
-    public RegistryState WithContext(string prefix, SchemaContext context) => this with
+    public RegistryState WithContext(string prefix, SchemaContext context)
     {
-        Contexts = Contexts.SetItem(prefix, context),
-        SizeBytes = SizeBytes
-            + (Contexts.ContainsKey(prefix) ? 0 : MemoryBudget.EntryBytes + (2L * prefix.Length)),
-    };
+        Invariant.Assert(context.HighestId >= ContextAt(prefix).HighestId);
+        Invariant.Assert(context.MarkedId <= context.HighestId);
+        var growth = Contexts.ContainsKey(prefix) ? 0 : MemoryBudget.EntryBytes + (2L * prefix.Length);
+        return this with { Contexts = Contexts.SetItem(prefix, context), SizeBytes = SizeBytes + growth };
+    }
 
     public RegistryState WithOverruled((string Subject, int Version) key, StoredSchema? schema) => this with
     {
@@ -142,6 +143,9 @@ internal sealed record RegistryState
     private RegistryState Indexed(StoredSchema schema, bool isPresent)
     {
         var subject = schema.Subject;
+        Invariant.Assert(Of(subject).ContainsKey(schema.Version) != isPresent);
+        Invariant.Assert(ById[(schema.Context, schema.Id)].Contains(schema) != isPresent);
+        Invariant.Assert(isPresent || SizeBytes >= schema.SizeBytes);
         var versions = isPresent
             ? Of(subject).Add(schema.Version, schema)
             : Of(subject).Remove(schema.Version);

@@ -15,7 +15,7 @@ internal sealed class RegistryLinks(NodeContext node)
     private const long TransferMs = RegistryLimits.CommitMs + 1_000;
     private const short FirstVersionWithTopicIds = 13;
 
-    private readonly ConnectionPool _pool = new(node.Shard, node.ToBrokers(RegistryTraffic.ClientPrefix));
+    private readonly ConnectionPool _pool = new(node.Shard, node.ToBrokers(OwnClients.Registry));
     private NodeId _onKafka = NodeId.None;    // the leader that could not take the last append
 
     public bool IsStopped { get; private set; }

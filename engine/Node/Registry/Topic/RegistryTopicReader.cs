@@ -56,11 +56,13 @@ internal sealed class RegistryTopicReader(NodeContext node, RegistryLinks links)
 
     private async EngineTask Run()
     {
+        Invariant.Assert(!_isRunning);
         _isRunning = true;
         do
         {
             _roundsBegun++;
             Problem = await (node.Image.Topic(RegistryService.Topic) is { } topic ? Read(topic) : ReadNone());
+            _shard.Trace.EmitIfListening(new RegistryRead(View, Problem));
             if (Problem is null)
             {
                 _roundSucceeded = _roundsBegun;
@@ -100,19 +102,27 @@ internal sealed class RegistryTopicReader(NodeContext node, RegistryLinks links)
         var (error, end) = await leader.FindOffset(isEnd: true);
         if (error == ErrorCode.None && !await confirmation)
         {
+            _shard.Trace.Mark("registry-leader-unconfirmed");
             return $"too few replicas confirm that broker {partition.Leader} is its leader";
         }
         if (error == ErrorCode.None && _draft?.TopicId != topic.Id)
         {
             (error, var start) = await leader.FindOffset(isEnd: false);
-            (_draft, _loadEnd) = (error == ErrorCode.None ? new RegistryView(topic.Id, start) : null, end);
+            _draft = error == ErrorCode.None ? new RegistryView(topic.Id, start) : null;
+            _loadEnd = end;
+            _shard.Trace.EmitIfListening(new RegistryLoading(end));
         }
         var problem = error == ErrorCode.None ? null : links.Explain(topic, error);
         while (problem is null && (_draft!.End < end || _checkedEpoch != partition.LeaderEpoch))
         {
             problem = await Fetch(topic, _draft, end);
         }
-        View = problem is null ? _draft! : View;
+        if (problem is null)
+        {
+            Invariant.Assert(_draft!.TopicId == topic.Id);
+            Invariant.Assert(_draft.End >= end);
+            View = _draft;
+        }
         return problem;
     }
 

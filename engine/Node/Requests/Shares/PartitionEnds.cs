@@ -16,7 +16,7 @@ internal sealed class PartitionEnds(NodeContext node)
     private readonly BrokerBatcher<TopicPartition, ListOffsetsResponse, ListOffsetsResponsePartitionResponse>
         _leaders = new(node, versionMin: 1, Pack, it => [.. it.Topics.SelectMany(topic => topic.Partitions)])
         {
-            Purpose = ShareLagTraffic.Purpose,
+            Purpose = OwnClients.ShareLag,
             CanCombine = static (one, other) => one.Topic == other.Topic && one != other,
             Matches = static (asked, result) => asked.Partition == result.PartitionIndex,
         };

@@ -1,6 +1,8 @@
 using System.Collections.Generic;
+using Testbed.Foundation;
 using Testbed.Node.Groups;
 using Testbed.Node.Requests.Monitoring;
+using Testbed.Node.ShareLeaders;
 using Testbed.Node.Shares;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -28,6 +30,7 @@ internal sealed class ShareFetchResults(Exchange exchange)
 
     public void Deliver(SharePartition share, List<ShareRange> ranges, RecordData records)
     {
+        Invariant.Assert(Of(share).AcquiredRecords.Count == 0);
         Of(share).Records = records;
         Of(share).AcquiredRecords = ranges.ConvertAll(static it => new ShareFetchResponseAcquiredRecords
         {

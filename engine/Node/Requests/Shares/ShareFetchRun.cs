@@ -2,6 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.ShareLeaders;
+using Testbed.Node.Shares;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -11,6 +13,15 @@ namespace Testbed.Node.Requests.Shares;
 /// One ShareFetch from its stored acknowledgements to its response. It reads all partitions first, and then
 /// locks the records and responds in one step. No lock can therefore end before its response is sent.
 /// </summary>
+/// <remarks>
+/// <code>
+/// Waiting   -> Outdated    the start, new records, the deadline, or a closed connection
+/// Outdated  -> Reading     an attempt begins
+/// Reading   -> Outdated    such an event comes during the attempt
+/// Reading   -> Waiting     the attempt has found too few records
+/// any other -> Responded
+/// </code>
+/// </remarks>
 internal sealed class ShareFetchRun : IAbandonable
 {
     private const int EmptyResponseBytes = 20;    // the least that a fetch costs of its quota
@@ -25,10 +36,8 @@ internal sealed class ShareFetchRun : IAbandonable
     private readonly Action _wake;
     private readonly int _bytesMax;
     private Action? _cancelDeadline;
-    private bool _isDue;        // respond after the next attempt, even without records
-    private bool _isRunning;    // stays true after the response
-    private bool _isWoken;
-    private bool _hasFailed;
+    private Phase _phase;
+    private bool _isDue;    // respond after the next attempt, even without records
 
     public ShareFetchRun(
         Exchange exchange, ShareFetchRequest request, ShareSession session, ShareFetchResults results)
@@ -41,6 +50,16 @@ internal sealed class ShareFetchRun : IAbandonable
         {
             _bytesMax = quotas.FetchLimit(_quota, _bytesMax);
         }
+    }
+
+    private enum Phase
+    {
+        Waiting,
+
+        /// <summary>Another attempt is needed.</summary>
+        Outdated,
+        Reading,
+        Responded,
     }
 
     private bool IsWanted => _session.IsOpen && !_exchange.IsAbandoned;
@@ -62,6 +81,11 @@ internal sealed class ShareFetchRun : IAbandonable
 
     public void OnDeadline()
     {
+        if (_phase == Phase.Waiting && _request.MinBytes <= 1
+            && _shares.Find(static it => it.HasUnannounced) is { } share)
+        {
+            _node.Shard.Trace.EmitIfListening(new ShareFetchOverslept(share.Key));
+        }
         _isDue = true;
         Wake();
     }
@@ -91,31 +115,38 @@ internal sealed class ShareFetchRun : IAbandonable
 
     private void Wake()
     {
-        _isWoken = true;
-        if (!_isRunning)
+        if (_phase == Phase.Reading)
         {
+            _phase = Phase.Outdated;
+        }
+        else if (_phase == Phase.Waiting)
+        {
+            _phase = Phase.Outdated;
             _ = Attempt();
         }
     }
 
     private async EngineTask Attempt()
     {
-        _isRunning = true;
-        var isDone = false;
-        while (_isWoken && !isDone)
+        while (_phase == Phase.Outdated)
         {
-            _isWoken = false;
+            _phase = Phase.Reading;
             var isLast = _isDue;
             var reads = IsWanted && (isLast || await HasMinBytes()) ? await ReadAll() : [];
-            isDone = !IsWanted || Acquire(reads) || isLast || _hasFailed
-                || _shares.Exists(static it => it.IsClosed);
-            if (isDone)
+            if (!IsWanted || Acquire(reads) || isLast
+                || reads.Exists(static it => it.Read.Error != ErrorCode.None)
+                || _shares.Exists(static it => it.IsClosed))
             {
                 Respond();
             }
             reads.ForEach(static it => it.Read.End());
         }
-        _isRunning = isDone;
+        if (_phase != Phase.Responded)
+        {
+            Invariant.Assert(_phase == Phase.Reading);
+            Invariant.Assert(!_isDue);
+            _phase = Phase.Waiting;
+        }
     }
 
     private async EngineTask<bool> HasMinBytes()
@@ -148,18 +179,20 @@ internal sealed class ShareFetchRun : IAbandonable
             {
                 var read = new ShareRead(_node.Shard, share, from);
                 reads.Add((share, read));
-                var error = await read.Run(_request.MaxRecords - records, _bytesMax - bytes, bytes == 0);
-                if (error != ErrorCode.None)
+                await read.Run(_request.MaxRecords - records, _bytesMax - bytes, bytes == 0);
+                if (read.Error != ErrorCode.None)
                 {
-                    _results.Of(share).ErrorCode = error;
-                    _hasFailed = true;
+                    _results.Of(share).ErrorCode = read.Error;
                 }
                 (records, bytes) = (records + read.FreeCount, bytes + read.SizeBytes);
             }
         }
 
         // The batches may all be hidden, and the partitions that were left out will not call again.
-        _isWoken |= bytes > 0;
+        if (bytes > 0)
+        {
+            Wake();
+        }
         return reads;
     }
 
@@ -182,6 +215,8 @@ internal sealed class ShareFetchRun : IAbandonable
 
     private void Respond()
     {
+        Invariant.Assert(_phase != Phase.Responded);
+        _phase = Phase.Responded;
         _cancelDeadline?.Invoke();
         foreach (var share in _shares)
         {

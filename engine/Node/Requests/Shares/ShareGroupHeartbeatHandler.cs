@@ -2,6 +2,7 @@ using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Groups;
+using Testbed.Node.ShareLeaders;
 using Testbed.Node.Shares;
 using Testbed.Wire;
 using Testbed.Wire.Messages;

@@ -1,5 +1,6 @@
 using Testbed.Node.Coordinators;
 using Testbed.Node.Requests.Admin;
+using Testbed.Node.ShareLeaders;
 
 namespace Testbed.Node.Requests.Shares;
 

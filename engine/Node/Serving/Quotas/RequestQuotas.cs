@@ -45,9 +45,7 @@ internal sealed class RequestQuotas
     public TokenBucket? Begin(Exchange exchange, IRequest request)
     {
         var (access, now) = (exchange.Access, _node.Shard.Now);
-        if (RequestGate.IsOfBroker(access, request)
-            || RegistryTraffic.Includes(access, request, _node.Image)
-            || ShareLagTraffic.Includes(access, request))
+        if (RequestGate.IsOfBroker(access, request) || OwnClients.HaveSent(access, request, _node.Image))
         {
             return null;
         }
@@ -68,7 +66,7 @@ internal sealed class RequestQuotas
 
     /// <summary>Returns the account for a consumer's fetched bytes; null without a quota.</summary>
     public TokenBucket? OfFetch(Exchange exchange, IRequest request) =>
-        RegistryTraffic.Includes(exchange.Access, request, _node.Image)
+        OwnClients.HaveSent(exchange.Access, request, _node.Image)
             ? null
             : _fetched.AccountOf(_node.Image, exchange.Access, _node.Shard.Now);
 

@@ -4,10 +4,11 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Authorization;
 using Testbed.Node.Groups;
+using Testbed.Node.Requests;
 using Testbed.Node.Shares;
 using Testbed.Wire;
 
-namespace Testbed.Node.Requests.Shares;
+namespace Testbed.Node.ShareLeaders;
 
 /// <summary>The partitions that one member fetches from this broker, and its next session epoch.</summary>
 internal sealed class ShareSession(ShareQueue queue, string member, ServerConnection connection)
@@ -59,7 +60,7 @@ internal sealed class ShareSession(ShareQueue queue, string member, ServerConnec
                     + "and 4 with IsRenewAck");
         }
         return queue.FindLed(at, access, out var error) is null ? new(error)
-            : queue.Partitions.GetValueOrDefault(at) is { Core: not null } share
+            : queue.Partitions.GetValueOrDefault(at) is { IsLoaded: true } share
                 ? await share.Acknowledge(member, verdicts)
             : new(ErrorCode.InvalidRecordState, "this leader has delivered no record; fetch again");
     }

@@ -5,10 +5,11 @@ using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Groups;
 using Testbed.Node.Replication;
+using Testbed.Node.Requests;
 using Testbed.Node.Shares;
 using Testbed.Wire;
 
-namespace Testbed.Node.Requests.Shares;
+namespace Testbed.Node.ShareLeaders;
 
 /// <summary>The share sessions and share partitions that one group has on this broker.</summary>
 /// <param name="node">This node.</param>
@@ -52,13 +53,17 @@ internal sealed class ShareQueue(NodeContext node, ShareStateClient states, stri
 
     public void Forget(SharePartition share)
     {
-        Partitions.Remove(new(share.Key.Topic, share.Key.Partition));
+        var at = new TopicIdPartition(share.Key.Topic, share.Key.Partition);
+        Invariant.Assert(share.IsClosed);
+        Invariant.Assert(Partitions[at] == share);
+        Partitions.Remove(at);
         DropIfUnused();
     }
 
     /// <summary>Removes the member's session and releases its records.</summary>
     public void Forget(string member)
     {
+        Invariant.Assert(Sessions.ContainsKey(member));
         Sessions.Remove(member);
         node.Shard.Trace.Emit(new ShareSessionClosed(group, member));
         Partitions.Values.ToList().ForEach(share => share.Release(member));

@@ -5,11 +5,12 @@ using Testbed.Foundation;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Groups;
 using Testbed.Node.Replication;
+using Testbed.Node.Requests;
 using Testbed.Node.Settings;
 using Testbed.Node.Shares;
 using Testbed.Wire;
 
-namespace Testbed.Node.Requests.Shares;
+namespace Testbed.Node.ShareLeaders;
 
 /// <summary>Opens, finds and closes the share sessions of a broker (KIP-932).</summary>
 internal sealed class ShareSessions(NodeContext node, ShareStateClient states) : IRoleWatcher
@@ -53,6 +54,7 @@ internal sealed class ShareSessions(NodeContext node, ShareStateClient states) :
         connection.Closed += session.OnDisconnected;
         (_queues[group], queue.Sessions[member]) = (queue, session);
         _sessionCount++;
+        Invariant.Assert(_sessionCount <= _sessionsMax);
         return session;
     }
 
@@ -77,6 +79,7 @@ internal sealed class ShareSessions(NodeContext node, ShareStateClient states) :
     public ShareError Update(
         ShareSession session, IEnumerable<TopicIdPartition> added, IEnumerable<TopicIdPartition> forgotten)
     {
+        Invariant.Assert(session.IsOpen);
         foreach (var at in added.Where(it => !session.Partitions.ContainsKey(it)))
         {
             session.Partitions.Add(at, null);
@@ -119,8 +122,11 @@ internal sealed class ShareSessions(NodeContext node, ShareStateClient states) :
 
     private void Detach(ShareSession session)
     {
+        Invariant.Assert(session.IsOpen);
         session.Connection.Closed = (session.Connection.Closed - session.OnDisconnected)!;
         _sessionCount--;
         _entryCount -= session.Partitions.Count;
+        Invariant.Assert(_sessionCount >= 0);
+        Invariant.Assert(_sessionCount > 0 ? _entryCount >= 0 : _entryCount == 0);
     }
 }

@@ -1,17 +1,24 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
-using Testbed.Node.Coordinators;
 using Testbed.Node.Replication;
 using Testbed.Node.Shares;
 using Testbed.Wire;
 
-namespace Testbed.Node.Requests.Shares;
+namespace Testbed.Node.ShareLeaders;
 
 /// <summary>
 /// Runs a <see cref="SharePartitionCore"/> while this node leads the partition in one epoch. Loads and stores
 /// the state with one call at a time, expires locks, and wakes waiting fetches.
 /// </summary>
+/// <remarks>
+/// <code>
+/// Loading    -> Verifying    the state is read
+/// Verifying  -> Delivering   the last read began after the last call of Verify
+/// Delivering -> Verifying    a session adds the partition, maybe after an operator has reset the group
+/// any        -> Closed       the leadership ends, the state is fenced, or the last session closes
+/// </code>
+/// </remarks>
 internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition partition)
     : IPartitionWatcher, IWork
 {
@@ -23,72 +30,129 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
     private readonly int _leaderEpoch = partition.Epoch.Value;
     private readonly Queue<(long Write, EngineOp<ShareError> Done)> _unconfirmed = new();
     private readonly List<Action> _fetches = [];    // the oldest first
-    private SharePartitionCore? _core;
+    private Phase _phase;
+    private Call _call;
+    private SharePartitionCore? _core;    // set at the end of Loading
     private (TimerId Id, Instant At)? _timer;
     private long _storedStart;
-    private long _wantedRead = 1;    // nothing is delivered until _doneRead has reached it
-    private long _doneRead;
-    private bool _isCalling;
-    private bool _isFailing;
+    private bool _isReadOutdated;    // Verify was called since the last read of the state began
+    private bool _isLogRead;         // by one fetch, because others would read the same records
     private bool _isPosted;
+
+    private enum Phase
+    {
+        Loading,
+        Verifying,
+        Delivering,
+        Closed,
+    }
+
+    /// <summary>The state of the calls to the share coordinator.</summary>
+    private enum Call
+    {
+        Idle,
+        Running,
+
+        /// <summary>The last call has failed, so deliveries pause.</summary>
+        Retrying,
+    }
 
     public ShareKey Key => key;
 
     public Partition Partition => partition;
 
-    public bool IsClosed { get; private set; }
+    public bool IsLoaded => _phase is Phase.Verifying or Phase.Delivering;
 
-    /// <summary>True while a fetch reads the log. Other fetches would read the same records.</summary>
-    public bool IsReading { get; set; }
+    public bool IsClosed => _phase == Phase.Closed;
 
     /// <summary>The offset below which the group's isolation level allows deliveries.</summary>
-    public Offset Bound =>
-        _core!.Terms.IsReadCommitted ? partition.LastStableOffset : partition.HighWatermark;
+    public Offset Bound => Core.Terms.IsReadCommitted ? partition.LastStableOffset : partition.HighWatermark;
 
-    /// <summary>Null until the state is loaded.</summary>
-    public SharePartitionCore? Core => _core;
+    public SharePartitionCore Core
+    {
+        get
+        {
+            Invariant.Assert(_core is not null);
+            return _core;
+        }
+    }
+
+    /// <summary>Whether records are available, although no call of the waiting fetches is posted.</summary>
+    public bool HasUnannounced =>
+        MayDeliver && !_isPosted && Core.NextOffset < Bound.Value && partition.Log.StartOffset < Bound;
 
     /// <summary>Returns the offset from which a fetch should read now, or null if it must wait.</summary>
     public long? FindNextOffset()
     {
-        if (IsClosed || _core is null || _doneRead < _wantedRead || _isFailing || IsReading)
+        if (!MayDeliver)
         {
             return null;
         }
-        _core.Terms = queue.Settings.Terms;
-        _core.OnLogStart(partition.Log.StartOffset.Value);
+        Core.Terms = queue.Settings.Terms;
+        Core.OnLogStart(partition.Log.StartOffset.Value);
         Synchronize();
-        return _core.NextOffset is { } next && next < Bound.Value ? next : null;
+        return Core.NextOffset is { } next && next < Bound.Value ? next : null;
+    }
+
+    /// <summary>Call directly after <see cref="FindNextOffset"/>. Other fetches then wait.</summary>
+    public void BeginLogRead()
+    {
+        Invariant.Assert(MayDeliver);
+        _isLogRead = true;
+    }
+
+    public void EndLogRead()
+    {
+        Invariant.Assert(_isLogRead);
+        _isLogRead = false;
+        Settle();
     }
 
     /// <summary>Calls back whenever records may be available, or the share partition has closed.</summary>
     public void Watch(Action fetch)
     {
+        Invariant.Assert(!IsClosed);
         _fetches.Add(fetch);
         Synchronize();
     }
 
-    public void Unwatch(Action fetch) => _fetches.Remove(fetch);
+    public void Unwatch(Action fetch)
+    {
+        var wasWatching = _fetches.Remove(fetch);
+        Invariant.Assert(wasWatching);
+    }
 
     /// <summary>Reads the state again, because an operator may have reset the group.</summary>
-    public void Verify() => _wantedRead++;
+    public void Verify()
+    {
+        Invariant.Assert(!IsClosed);
+        _isReadOutdated = true;
+        if (_phase == Phase.Delivering)
+        {
+            _phase = Phase.Verifying;
+        }
+        Synchronize();
+    }
 
     /// <summary>Completes when the share coordinator has stored the acknowledgements.</summary>
     public async EngineTask<ShareError> Acknowledge(string member, List<AcknowledgedRange> verdicts)
     {
-        _core!.Terms = queue.Settings.Terms;
-        if (_core.Acknowledge(member, verdicts, _shard.Now) is { IsNone: false } refusal)
+        Invariant.Assert(IsLoaded);
+        Core.Terms = queue.Settings.Terms;
+        if (Core.Acknowledge(member, verdicts, _shard.Now) is { IsNone: false } refusal)
         {
             return refusal;
         }
         _shard.Trace.Emit(new ShareRecordsAcknowledged(key, member, verdicts));
-        var done = _core.IsStored ? null : new EngineOp<ShareError>(_shard);
-        if (done is not null)
-        {
-            _unconfirmed.Enqueue((_core.NeededWrite, done));
-        }
         Settle();
-        return done is null ? default : await done;
+        if (Core.IsStored)
+        {
+            return default;
+        }
+        Invariant.Assert(_call != Call.Idle);
+        var done = new EngineOp<ShareError>(_shard);
+        _unconfirmed.Enqueue((Core.NeededWrite, done));
+        return await done;
     }
 
     public void Release(string member)
@@ -99,18 +163,6 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
         CloseIfIdle();
     }
 
-    /// <summary>Called after the core has changed. Starts the write, the timer and waiting fetches.</summary>
-    public void Settle()
-    {
-        Synchronize();
-        if (!IsClosed && _core?.NextExpiry is { } at && at < (_timer?.At ?? Instant.Never))
-        {
-            CancelTimer();
-            _timer = (_shard.SetTimer(at, this, ExpiryToken), at);
-        }
-        WakeSoon();
-    }
-
     /// <summary>Drops all locks. The reason is None for a share partition that is not in use.</summary>
     public void Close(ErrorCode reason)
     {
@@ -118,7 +170,7 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
         {
             return;
         }
-        IsClosed = true;
+        _phase = Phase.Closed;
         CancelTimer();
         partition.Waits.Unwatch(this, isFollower: false);
         queue.Forget(this);
@@ -152,15 +204,32 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
         }
     }
 
-    private bool NeedsRead => _doneRead < _wantedRead && (_fetches.Count > 0 || !_isFailing);
+    private bool MayDeliver => _phase == Phase.Delivering && _call != Call.Retrying && !_isLogRead;
 
-    private bool NeedsCall => !IsClosed && (NeedsRead || _core is { IsStored: false });
+    private bool NeedsWrite => IsLoaded && !Core.IsStored;
+
+    /// <summary>A read that has failed is repeated only for a waiting fetch.</summary>
+    private bool NeedsRead =>
+        _phase is Phase.Loading or Phase.Verifying && (_fetches.Count > 0 || _call != Call.Retrying);
+
+    /// <summary>Called after the core has changed. Starts the write, the timer and waiting fetches.</summary>
+    private void Settle()
+    {
+        Synchronize();
+        if (IsLoaded && Core.NextExpiry is var at && at < (_timer?.At ?? Instant.Never))
+        {
+            CancelTimer();
+            _timer = (_shard.SetTimer(at, this, ExpiryToken), at);
+        }
+        WakeSoon();
+    }
 
     private void Expire()
     {
+        Invariant.Assert(IsLoaded);
         _timer = null;
-        _core!.Terms = queue.Settings.Terms;
-        if (_core.Expire(_shard.Now) is > 0 and var count)
+        Core.Terms = queue.Settings.Terms;
+        if (Core.Expire(_shard.Now) is > 0 and var count)
         {
             _shard.Trace.Emit(new ShareLocksExpired(key, count));
         }
@@ -169,9 +238,9 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
 
     private void Synchronize()
     {
-        if (!_isCalling && NeedsCall)
+        if (_call == Call.Idle && (NeedsWrite || NeedsRead))
         {
-            _isCalling = true;
+            _call = Call.Running;
             _ = CallCoordinator();
         }
     }
@@ -179,49 +248,61 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
     private async EngineTask CallCoordinator()
     {
         await _shard.Yield();    // the changes of this turn share one write
-        while (NeedsCall)
+        while (NeedsWrite || NeedsRead)
         {
-            var error = _core is { IsStored: false } ? await Write() : await Read();
-            _isFailing = !error.IsNone;
+            var error = NeedsWrite ? await Write() : await Read();
+            _call = error.IsNone ? Call.Running : Call.Retrying;
             if (error.Code is ErrorCode.FencedLeaderEpoch or ErrorCode.FencedStateEpoch
-                || (error.Code == ErrorCode.InvalidRequest && _core is not null))
+                || (error.Code == ErrorCode.InvalidRequest && IsLoaded))
             {
                 _shard.Trace.Mark("share-partition-fenced");
                 Close(error.Code);
             }
-            else if (_isFailing)
+            else if (!error.IsNone)
             {
+                _shard.Trace.Mark("share-call-failed");
                 Confirm(long.MaxValue, error);
                 await _shard.Delay(RetryMs);
             }
             WakeSoon();
         }
-        _isCalling = false;
+        Invariant.Assert(_unconfirmed.Count == 0);
+        _call = Call.Idle;
         CloseIfIdle();
     }
 
     private async EngineTask<ShareError> Write()
     {
-        var change = _core!.BeginWrite();
+        var change = Core.BeginWrite();
+        Invariant.Assert(change.StartOffset >= _storedStart);
         var (error, _) = await Ask(ApiKey.WriteShareGroupState, change);
         if (error.IsNone)
         {
-            _core.OnWritten();
+            Core.OnWritten();
             _storedStart = change.StartOffset;
-            Confirm(_core.StoredWrite, default);
+            Confirm(Core.StoredWrite, default);
         }
         return error;
     }
 
     private async EngineTask<ShareError> Read()
     {
-        var wanted = _wantedRead;
+        _isReadOutdated = false;
         var (error, state) = await Ask(ApiKey.ReadShareGroupState, new(0, _leaderEpoch, ShareState.Unset));
-        error = !error.IsNone || IsClosed ? error
-            : _core is null ? await Load(state with { LeaderEpoch = _leaderEpoch })
-            : state.StateEpoch == _core.StateEpoch && state.StartOffset >= _storedStart ? error
-            : new(ErrorCode.FencedStateEpoch);
-        _doneRead = error.IsNone ? wanted : _doneRead;
+        if (error.IsNone && _phase == Phase.Loading)
+        {
+            error = await Load(state with { LeaderEpoch = _leaderEpoch });
+        }
+        else if (error.IsNone && IsLoaded
+            && (state.StateEpoch != Core.StateEpoch || state.StartOffset < _storedStart))
+        {
+            _shard.Trace.Mark("share-reset-noticed");
+            return new(ErrorCode.FencedStateEpoch);
+        }
+        if (error.IsNone && _phase == Phase.Verifying && !_isReadOutdated)
+        {
+            _phase = Phase.Delivering;
+        }
         return error;
     }
 
@@ -231,7 +312,8 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
         {
             // Store the first offset before any delivery. Otherwise the next leader would choose a later
             // `latest`, and skip the records in between.
-            if (await FindFirstOffset() is not { } first)
+            var reset = queue.Settings.OffsetReset;
+            if (await FirstShareOffset.Find(partition, reset, _shard.WallMs) is not { } first)
             {
                 return new(ErrorCode.OffsetNotAvailable);
             }
@@ -243,31 +325,13 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
         }
         if (!IsClosed)
         {
-            (_core, _storedStart) = (new SharePartitionCore(state, queue.Settings.Terms), state.StartOffset);
+            Invariant.Assert(_phase == Phase.Loading);
+            _core = new SharePartitionCore(state, queue.Settings.Terms);
+            _storedStart = state.StartOffset;
+            _phase = Phase.Verifying;
             _shard.Trace.Emit(new SharePartitionLoaded(key, state));
         }
         return default;
-    }
-
-    /// <summary>Applies share.auto.offset.reset. Returns null if the offset is not known yet.</summary>
-    private async EngineTask<Offset?> FindFirstOffset()
-    {
-        var (reset, end) = (queue.Settings.OffsetReset, partition.HighWatermark);
-        if (reset == "earliest")
-        {
-            return partition.Log.StartOffset;
-        }
-        if (end < partition.Leading!.EpochStart)
-        {
-            return null;    // the previous leader may have committed more (KIP-207)
-        }
-        if (reset == "latest")
-        {
-            return end;
-        }
-        var sinceMs = _shard.WallMs - Math.Clamp(ShareSettings.AgeMs(reset), 0, _shard.WallMs);
-        var found = await partition.Log.FindByTimestamp(sinceMs, end);
-        return found.Status == IoStatus.Ok ? found.Record?.Offset ?? end : null;
     }
 
     private EngineTask<ShareOutcome> Ask(ApiKey api, ShareState state) =>
@@ -283,7 +347,7 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
 
     private void CloseIfIdle()
     {
-        if (!_isCalling && (queue.Sessions.Count == 0 || _core is null))
+        if (_call == Call.Idle && (queue.Sessions.Count == 0 || _phase == Phase.Loading))
         {
             Close(ErrorCode.None);
         }

@@ -1,0 +1,42 @@
+using System;
+using Testbed.Client;
+using Testbed.Node.Authorization;
+using Testbed.Node.Controller;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Node.Requests;
+
+/// <summary>
+/// Recognizes the requests that another broker sends as an ordinary client, which no quota throttles. The
+/// client id of such a request is its purpose, a dash and the node id.
+/// </summary>
+internal static class OwnClients
+{
+    public const string RegistryTopic = "_schemas";
+
+    /// <summary>The schema registry reads and writes its topic.</summary>
+    public const string Registry = "testbed-registry";
+
+    /// <summary>The lag of a share group needs the high watermark, which only consumers get.</summary>
+    public const string ShareLag = "shares";
+
+    /// <summary>The client id alone is not enough, because any client can send it.</summary>
+    public static bool HaveSent(in RequestAccess access, IRequest request, MetadataImage image) =>
+        ((HasPurpose(access.ClientId, Registry) && IsForRegistry(request, image))
+            || (HasPurpose(access.ClientId, ShareLag) && request is ListOffsetsRequest))
+        && access.Has(AclOperation.ClusterAction, AclResource.Cluster);
+
+    private static bool HasPurpose(ReadOnlySpan<char> clientId, string purpose) =>
+        clientId.StartsWith(purpose, StringComparison.Ordinal)
+        && clientId[purpose.Length..] is ['-', .. var node]
+        && !node.ContainsAnyExceptInRange('0', '9');
+
+    private static bool IsForRegistry(IRequest request, MetadataImage image) => request switch
+    {
+        ProduceRequest { TopicData: [var only] } => only.TopicId == image.Topic(RegistryTopic)?.Id,
+        FetchRequest { SessionId: 0, Topics: [var only] } => only.TopicId == image.Topic(RegistryTopic)?.Id,
+        ListOffsetsRequest { Topics: [{ Name: RegistryTopic }] } => true,
+        _ => request is MetadataRequest { Topics: [{ Name: RegistryTopic }] },
+    };
+}
