@@ -153,6 +153,9 @@ public sealed class OracleSet
     /// <summary>Null unless the plan has a share group.</summary>
     internal ShareOracles? Shares { get; set; }
 
+    /// <summary>Null unless the plan has users of the schema registry.</summary>
+    internal RegistryOracle? Registry { get; set; }
+
     internal QuorumSteps Quorum { get; }
 
     internal TransactionSteps Transactions { get; }

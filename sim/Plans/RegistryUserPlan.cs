@@ -5,7 +5,7 @@ using Testbed.Node.Registry;
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// A client that registers, reads and deletes schemas through any broker. If the plan does not list its
+/// A client that sends random requests to the schema registry of any broker. If the plan does not list its
 /// topic, the brokers create it.
 /// </summary>
 internal sealed record RegistryUserPlan : ClientPlan
@@ -13,8 +13,11 @@ internal sealed record RegistryUserPlan : ClientPlan
     /// <summary>All users start a step at each multiple of this time, so that their writes race.</summary>
     public long PeriodMs { get; init; } = 300;
 
-    /// <summary>True to put the subjects that the user deletes into a context with its own ids.</summary>
+    /// <summary>True to put some subjects into contexts with their own ids.</summary>
     public bool? UsesContext { get; init; }
+
+    /// <summary>True to also write records into the topic, as another registry does.</summary>
+    public bool? WritesRecords { get; init; }
 
     public static IEnumerable<string> Problems(Plan plan) =>
         from client in plan.Clients.OfType<RegistryUserPlan>()

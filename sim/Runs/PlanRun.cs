@@ -61,6 +61,11 @@ public sealed class PlanRun : IPlanRun
         _oracles.Audit =
             plan.IsStrict || plan.Topics.Any(plan.IsChurned) ? LogAudit.AddTo(World, plan) : null;
         _oracles.Shares = plan.Clients.OfType<SharePlan>().Any() ? new(World, plan, _oracles) : null;
+        if (plan.Clients.OfType<RegistryUserPlan>().Any())
+        {
+            _oracles.Audit ??= LogAudit.AddTo(World, plan);
+            _oracles.Registry = RegistryOracle.AddTo(World, plan, _oracles.Audit);
+        }
         if (checksBrokers)
         {
             CoordinatorModels.AddTo(World, plan);

@@ -16,7 +16,6 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
     private readonly Dictionary<string, SaslCredentials> _credentials = [];
     private readonly List<CarelessIdentity> _identities = [];
     private readonly Dictionary<string, RawLog[]> _rawLogs = [];    // by topic
-    private readonly ExpectedSchemas _schemas = new();
 
     public void Start(ClientPlan client, IShard shard)
     {
@@ -77,7 +76,7 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
         CarelessPlan plan => new CarelessClient(Context(shard), plan, cluster.Plan, _identities).Run(),
         SharePlan plan => new ShareClient(Context(shard), plan).Run(cluster.Plan, cluster.Oracles.Shares!),
         RawRecordsPlan plan => RawProgram(Context(shard), plan.Topic).Run(plan),
-        RegistryUserPlan plan => new RegistryUserProgram(Context(shard), cluster, plan, _schemas).Run(),
+        RegistryUserPlan plan => new RegistryUserProgram(Context(shard), cluster, plan).Run(),
         VersionChangerPlan plan => new VersionChangerProgram(Context(shard), plan).Run(),
         _ => HistoryPrograms.Run(Context(shard, client), client),
     };

@@ -136,6 +136,8 @@ public sealed class ExpectedState
     internal Excuse ExcuseFor(string topic) =>
         _world.Damage.IsAny ? _world.Damage.ExcuseForTopic(topic) : ExcuseForAll;
 
+    internal Excuse ExcuseForTransactions => Oracles.Transactions.ExcuseIn(_world);
+
     internal ExpectedTopic Topic(string name) => _topics[name];
 
     /// <summary>

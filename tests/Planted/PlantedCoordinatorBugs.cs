@@ -37,5 +37,34 @@ internal static class PlantedCoordinatorBugs
                 "_deadlines.TryAdd(id, now.PlusMs(entry.TimeoutMs - usedMs));",
                 "_deadlines[id] = now.PlusMs(entry.TimeoutMs);"),
         ]) { NeedsTransactions = true },
+
+        // The batch of a fenced epoch makes the leader forget which batch the new epoch must retry first.
+        new("fenced-batch-replaces-guard", ["T1"], [
+            new(
+                "engine/Node/Coordinators/FirstWrites.cs",
+                "_guards.TryAdd(key, []);",
+                "OnMarker(partition.Name, producer.Id); _guards.TryAdd(key, []);"),
+        ]) { NeedsTransactions = true },
+
+        // A leader takes the marker of a deposed transaction coordinator.
+        new("deposed-coordinator-ends-transaction", ["T8", "T5"], [
+            new(
+                "engine/Node/Coordinators/MarkerWriter.cs",
+                "=> ErrorCode.TransactionCoordinatorFenced,",
+                "=> ErrorCode.None,"),
+        ]) { NeedsTransactions = true },
+
+        // A broker lists its groups although it has not loaded them all.
+        new("groups-listed-while-loading", ["G12"], [
+            new("engine/Node/Requests/Groups/ListGroupsHandler.cs", "coordinator.IsLoading ?", "false ?"),
+        ]),
+
+        // A new coordinator does not load the topics that a pattern matches.
+        new("pattern-matches-not-loaded", ["G6"], [
+            new(
+                "engine/Node/Groups/GroupReplay.cs",
+                "is { } consumer:",
+                "is { } consumer && key is not ConsumerGroupRegularExpressionKey:"),
+        ]),
     ];
 }

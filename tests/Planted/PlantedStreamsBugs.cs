@@ -59,5 +59,13 @@ internal static class PlantedStreamsBugs
             new("engine/Node/Requests/Groups/InternalTopicCreation.cs", "_running.Remove(group);", ""),
             new("engine/Node/Requests/Groups/InternalTopicCreation.cs", "i < topics.Count &&", "i < 1 &&"),
         ]),
+
+        // A producer may commit offsets for a thread that has lost its tasks.
+        new("fenced-thread-commits-in-transaction", ["G12"], [
+            new(
+                Folder + "StreamsMembers.cs",
+                "commit.Generation == holding.Epoch ?",
+                "commit.Generation == holding.Epoch || commit.IsTransactional ?"),
+        ]) { NeedsTransactions = true },
     ];
 }

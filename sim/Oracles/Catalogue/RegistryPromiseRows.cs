@@ -9,15 +9,15 @@ internal static class RegistryPromiseRows
     [
         PromiseRow.Oracle(
             "schema-id",
-            "An id never names two schemas, even after a permanent deletion and compaction.",
-            "ExpectedSchemas"),
+            "Each state that a broker reads equals the full history, also after compaction. No id is reused.",
+            "RegistryOracle, RegistryText"),
         PromiseRow.Oracle(
             "schema-kept",
-            "Each broker shows an acknowledged registration or deletion at once, or reports an outage.",
-            "RegistryUserProgram"),
+            "Each response fits a state that was committed during its request, or reports an outage.",
+            "RegistryOracle, RegistryContract"),
         PromiseRow.Oracle(
             "schema-order",
-            "A version has one schema, which is compatible with the version before, also after a race.",
-            "ExpectedSchemas"),
+            "Each batch of the topic is the effect of one request on the state before it, also after a race.",
+            "RegistryHistory"),
     ];
 }

@@ -81,7 +81,7 @@ internal sealed class CoordinatorModels(
     public void OnWrite(GroupPartition groups, IReadOnlyList<GroupRecord> records, ProducerStamp producer)
     {
         _groups.OnWrite(groups, records, producer);
-        _streams.OnWrite(groups, records.Count);
+        _streams.OnWrite(groups, records, producer);
     }
 
     public void OnLoaded(NodeContext node, TransactionPartition transactions, Instant began) =>

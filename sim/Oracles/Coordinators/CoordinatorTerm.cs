@@ -63,6 +63,12 @@ internal sealed class CoordinatorTerm(
         node.Image.Topic(partition.Name.Topic) is { } topic
         && CoordinatorTopic.PartitionOf(key, topic.Partitions.Count) == partition.Name.Partition;
 
+    /// <summary>Whether the node leads more partitions than it has loaded; null while it starts.</summary>
+    public static bool? IsLoading(SimShard shard, string topic, int loadedCount) =>
+        shard.World.Node(shard.Id.Node).View is { } view
+            ? view.Partitions.Count(it => it.Partition.Topic == topic && it.Role == "leader") > loadedCount
+            : null;
+
     public long Setting(string name) => node.Values.InForce.Long(name);
 
     public void OnQueued(int records) => (LastWrite, _queuedEnd) = (End, End + records);
@@ -83,6 +89,7 @@ internal sealed class CoordinatorTerm(
 
     public void Require(string promise, bool holds, string otherwise)
     {
+        shard.World.Promises.Count(promise);
         if (!holds)
         {
             Fail(promise, otherwise);
@@ -91,6 +98,7 @@ internal sealed class CoordinatorTerm(
 
     public void Same<T>(string promise, string what, T expected, T actual)
     {
+        shard.World.Promises.Count(promise);
         if (!EqualityComparer<T>.Default.Equals(expected, actual))
         {
             Fail(promise, $"{what} should be {expected}, not {actual}");
@@ -99,6 +107,7 @@ internal sealed class CoordinatorTerm(
 
     public void SameItems<T>(string promise, string what, IEnumerable<T> expected, IEnumerable<T> actual)
     {
+        shard.World.Promises.Count(promise);
         var (wanted, found) = (expected.ToList(), actual.ToList());
         if (!wanted.SequenceEqual(found))
         {

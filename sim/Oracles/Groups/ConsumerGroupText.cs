@@ -24,7 +24,8 @@ internal sealed class ConsumerGroupText
             ConsumerRecords.Target("", member.Id, group.TargetOf(member.Id)),
             ConsumerRecords.Assignment("", member.Id, group.AssignmentOf(member.Id)),
         }));
-        return string.Join('\n', records.Select(_copies.Of).Select(static one => $"{one.Name} {one.Bytes}"));
+        return string.Join('\n', records.Select(_copies.Of).Select(static one => $"{one.Name} {one.Bytes}")
+            .Concat(group.Matches.Select(static it => $"{it.Key} {string.Join(' ', it.Value)}")));
     }
 
     /// <summary>Serializes the group that results from replaying the log records.</summary>

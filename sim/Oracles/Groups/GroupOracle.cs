@@ -25,7 +25,7 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
     private readonly IReadOnlyList<IGroupPromise> _promises =
     [
         new OneOwnerInGeneration(), new GivenUpFirst(), new GenerationsRise(), new NeededOffsetsStay(),
-        new OffsetsAreLogged(), new MembersAreLogged(), new StreamsAreLogged(),
+        new OffsetsAreLogged(), new MembersAreLogged(), new StreamsAreLogged(), new SharesAreLogged(),
     ];
 
     AppendEvents IOracle.Reads => AppendEvents.Batches;
@@ -154,6 +154,7 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
     {
         if (ledger.IsPartial)
         {
+            world.Promises.Count([.. _promises.Select(static it => it.Id)], Excuse.PartialHistory);
             return;
         }
         var live = LiveGroup.Of(groups.Find(name), _copies);
@@ -186,10 +187,13 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
         }
     }
 
-    /// <summary>Fails the run, unless <paramref name="words"/> is null or a disk is damaged.</summary>
+    /// <summary>
+    /// Fails the run, unless <paramref name="words"/> is null or the groups' log is damaged.
+    /// </summary>
     private static void Report(World world, NodeId node, string id, string group, string? words)
     {
-        if (words is not null && !world.Damage.IsAny)
+        var excuse = world.Damage.ExcuseForTopic(GroupCoordinator.Topic);
+        if (world.Promises.Judges(id, excuse) && words is not null)
         {
             world.Fail(new BrokenPromise(id, $"group {group}: {words}"), node);
         }

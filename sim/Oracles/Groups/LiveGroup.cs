@@ -28,6 +28,9 @@ internal sealed record LiveGroup(
     /// <summary>The streams group, or null for other group types.</summary>
     public StreamsGroup? Streams { get; private init; }
 
+    /// <summary>The share group, or null for other group types.</summary>
+    public ShareGroup? Share { get; private init; }
+
     /// <param name="group">Null when the coordinator knows no such group.</param>
     /// <param name="copies">Makes the copies of the records.</param>
     public static LiveGroup Of(Group? group, RecordCopies copies)
@@ -49,6 +52,7 @@ internal sealed record LiveGroup(
         {
             IsRebalancing = members is { State: not ClassicState.Empty, Members.Count: > 0 } && !isSettled,
             Streams = (group.Members as StreamsMembers)?.Group,
+            Share = (group.Members as ShareMembers)?.Group,
             Readers = members?.ProtocolType == Subscription.ProtocolType ? ReadersOf(members) : [],
         };
     }

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Models.Transactions;
@@ -20,6 +21,7 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
     private readonly Dictionary<long, int> _counts = [];
     private readonly Dictionary<long, bool> _ended = [];    // false if only an honest Gap has ended it
     private readonly HashSet<long> _confirmed = [];
+    private readonly ImmutableSortedDictionary<string, string> _configs = broker.Configs(key.Group);
     private long _deliveredEnd = loaded.Records.Keys.DefaultIfEmpty(loaded.Start - 1).Max() + 1;
     private bool _mayHideAborted;
 
@@ -118,6 +120,12 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
         _confirmed.Add(offset);
     }
 
+    /// <summary>A change of the group's configs can make records available without waking a fetch.</summary>
+    public void OnOverslept() => broker.Require(
+        SharePromises.Response,
+        _configs != broker.Configs(key.Group),
+        $"{key}: a fetch waits until its deadline, although records are available");
+
     public void OnSessionClosed(string member) =>
         _locks.Keys.Where(it => _locks[it].Member == member).ToList().ForEach(Unlock);
 
@@ -154,7 +162,7 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
     }
 
     private int CountOf(long offset) =>
-        _counts.GetValueOrDefault(offset, loaded.Records.GetValueOrDefault(offset).Count);
+        _counts.GetValueOrDefault(offset, loaded.Records.Find(offset).Count);
 
     private void Unlock(long offset)
     {
@@ -195,6 +203,7 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
 
     private void Require(string promise, long offset, bool holds, string otherwise)
     {
+        broker.Count(promise);
         if (!holds)
         {
             broker.Fail(promise, $"group {key.Group}: offset {offset} of {_partition.Name} {otherwise}");

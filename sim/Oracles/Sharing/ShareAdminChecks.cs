@@ -2,90 +2,119 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Groups;
 using Testbed.Node.Shares;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Judges one admin request by the states that were committed while it ran.</summary>
-internal sealed class ShareAdminChecks
+/// <summary>
+/// Judges one request that changes a share group by the states that were committed while it ran.
+/// </summary>
+internal sealed class ShareAdminChecks(
+    ShareBroker broker, ShareStateLog log, ShareGroupChecks groups, string id)
 {
-    private readonly ShareBroker _broker;
-    private readonly ShareStateLog _log;
-    private readonly string _group;
-    private readonly Func<bool> _keptMember;
-    private readonly SortedDictionary<ShareKey, (int State, long? End)> _atStart = [];
-    private readonly List<ShareKey> _initialized;
+    private const string Promise = SharePromises.Response;
 
-    public ShareAdminChecks(ShareBroker broker, ShareStateLog log, ShareGroupChecks groups, string id)
+    private readonly Instant _arrivedAt = broker.WorldTime;
+    private readonly ShareGroup? _group = groups.Find(broker, id);
+    private readonly bool _hadMembers = groups.Find(broker, id)?.Members.Count > 0;
+    private readonly List<TopicIdPartition> _initialized =
+        [.. groups.Find(broker, id)?.Partitions.Initialized ?? []];
+
+    public Action<IResponse> Of(AlterShareGroupOffsetsRequest request)
     {
-        (_broker, _log, _group) = (broker, log, id);
-        var group = groups.Find(broker, id);
-        var members = group?.Members.Values.ToList() ?? [];
-        _keptMember = () =>
-            group == groups.Find(broker, id) && members.Exists(it => group!.Members.ContainsValue(it));
-        _initialized = [.. group?.Partitions.Initialized.Select(it => KeyOf(it.Topic, it.Partition)) ?? []];
-        foreach (var key in _initialized)
+        var asked = request.Topics.SelectMany(static it => it.Partitions, (topic, part) => (
+            Topic: broker.Image.Topic(topic.TopicName)?.Id ?? Uuid.Zero,
+            part.PartitionIndex,
+            part.StartOffset,
+            Error: ErrorOf(topic.TopicName, part))).ToList();
+        var valid = asked.FindAll(static it => it.Error == ErrorCode.None);
+        return response =>
         {
-            _atStart[key] = (log.Of(key).States.Count - 1, broker.Find(key)?.HighWatermark.Value);
+            var told = (AlterShareGroupOffsetsResponse)response;
+            if (valid is not [] && !Succeeds(told.ErrorCode))
+            {
+                return;
+            }
+            broker.Same(
+                Promise,
+                "the results of a reset",
+                string.Concat(asked.Select(static it => (it.Topic, it.PartitionIndex, it.Error))),
+                string.Concat(told.Responses.SelectMany(
+                    static it => it.Partitions,
+                    static (topic, it) => (topic.TopicId, it.PartitionIndex, it.ErrorCode))));
+            foreach (var same in valid.GroupBy(it => new TopicIdPartition(it.Topic, it.PartitionIndex)))
+            {
+                RequireState([same.Key], it => it?.Start == same.Last().StartOffset && it.Records.IsEmpty);
+            }
+        };
+    }
+
+    public void OnDeleted(DeleteShareGroupOffsetsRequest request, DeleteShareGroupOffsetsResponse told)
+    {
+        if (!Succeeds(told.ErrorCode))
+        {
+            return;
+        }
+        broker.Same(
+            Promise,
+            "the topics of a deletion",
+            string.Join(' ', request.Topics.Select(static it => it.TopicName)),
+            string.Join(' ', told.Responses.Select(static it => it.TopicName)));
+        foreach (var topic in told.Responses)
+        {
+            var topicId =
+                topic.ErrorCode == ErrorCode.None ? topic.TopicId : broker.Image.Topic(topic.TopicName)?.Id;
+            var had = _initialized.FindAll(it => it.Topic == topicId);
+            RequireState(had, static it => it is null);
         }
     }
 
-    public void OnResponse(IRequest request, IResponse response)
+    public void OnDeleted(DeleteGroupsResponse told)
     {
-        switch (request, response)
+        if (_group is not null && Succeeds(told.Results[0].ErrorCode))
         {
-            case (AlterShareGroupOffsetsRequest { Topics: [{ Partitions: [var asked] }] },
-                AlterShareGroupOffsetsResponse { Responses: [{ Partitions: [var told] } topic] })
-                when told.ErrorCode == ErrorCode.None:
-                Changed([KeyOf(topic.TopicId, asked.PartitionIndex)], it => it?.Start == asked.StartOffset);
-                break;
-            case (_, DeleteShareGroupOffsetsResponse { Responses: [{ ErrorCode: ErrorCode.None } topic] }):
-                Changed(_initialized.FindAll(it => it.Topic == topic.TopicId), static it => it is null);
-                break;
-            case (_, DeleteGroupsResponse { Results: [{ ErrorCode: ErrorCode.None }] }):
-                Changed(_initialized, static it => it is null);
-                break;
-            case (_, DescribeShareGroupOffsetsResponse { Groups: [var group] }):
-                group.Topics.ForEach(topic =>
-                    topic.Partitions.FindAll(static it => it.ErrorCode == ErrorCode.None)
-                    .ForEach(it => Described(KeyOf(topic.TopicId, it.PartitionIndex), it)));
-                break;
-            default:
-                break;
+            RequireState(_initialized, static it => it is null);
         }
     }
 
-    private ShareKey KeyOf(Uuid topic, int partition) => new(_group, topic, partition);
-
-    private IEnumerable<StoredShare?> Since(ShareKey key) =>
-        _log.Of(key).States.Skip(_atStart.GetValueOrDefault(key).State);
-
-    private void Changed(List<ShareKey> keys, Func<StoredShare?, bool> isWanted)
+    private ErrorCode ErrorOf(string topic, AlterShareGroupOffsetsRequestPartition part)
     {
-        _broker.Require(
-            SharePromises.Response, !_keptMember(), $"{_group} was changed although it has members");
-        foreach (var key in keys.Where(it => _broker.Image.Topic(it.Topic) is not null))
+        if (part.PartitionIndex < 0 || !(part.PartitionIndex < broker.Image.Topic(topic)?.Partitions.Count))
         {
-            _broker.Require(
-                SharePromises.Response, Since(key).Any(isWanted), $"{key} lacks a confirmed change");
+            return ErrorCode.UnknownTopicOrPartition;
         }
+        return part.StartOffset < -1 ? ErrorCode.InvalidRequest : ErrorCode.None;
     }
 
-    /// <summary>With several brokers, a deposed coordinator or leader may have answered.</summary>
-    private void Described(ShareKey key, DescribeShareGroupOffsetsResponsePartition told)
+    /// <summary>
+    /// Checks the error of the whole group. A refusal comes in the step that finds its reason.
+    /// </summary>
+    private bool Succeeds(ErrorCode error)
     {
-        var isAlone = _broker.Oracles.NewestMetadata.Brokers.Count() == 1;
-        var (low, high) = (_atStart.GetValueOrDefault(key).End, _broker.Find(key)?.HighWatermark.Value);
-        var fits = isAlone
-            ? Since(key).Any(it => HasStart(it) && (told.Lag < 0 || HasLag(it?.Start + it?.CompleteCount)))
-            : _log.Of(key).States.Exists(HasStart);
-        _broker.Require(
-            SharePromises.Response, fits, $"{key} has not had start and lag {(told.StartOffset, told.Lag)}");
+        var now = groups.Find(broker, id);
+        var isRight = error switch
+        {
+            ErrorCode.None => !_hadMembers,
+            ErrorCode.NonEmptyGroup => now?.Members.Count > 0,
+            ErrorCode.GroupIdNotFound => now is null,
+            ErrorCode.InvalidGroupId => id is "",
+            ErrorCode.FencedStateEpoch => true,    // a newer coordinator has changed the state
+            _ => CoordinatorTerm.IsUnavailable(error),
+        };
+        broker.Require(Promise, isRight, $"a change of {id} wrongly gets {error}");
+        return error == ErrorCode.None;
+    }
 
-        bool HasStart(StoredShare? state) => (state?.Start ?? -1) == told.StartOffset;
-
-        bool HasLag(long? done) => !(told.Lag < low - done || (told.Lag > 0 && told.Lag > high - done));
+    private void RequireState(List<TopicIdPartition> partitions, Func<StoredShare?, bool> isWanted)
+    {
+        foreach (var at in partitions.Where(it => broker.Image.Topic(it.Topic) is not null))
+        {
+            var key = new ShareKey(id, at.Topic, at.Partition);
+            broker.Require(
+                Promise, log.Of(key).Since(_arrivedAt).Any(isWanted), $"{key} lacks a confirmed change");
+        }
     }
 }

@@ -22,6 +22,11 @@ internal sealed class ShareBroker(
 
     public Instant Now => shard.Now;
 
+    /// <summary>The time that all nodes share.</summary>
+    public Instant WorldTime => shard.World.Now;
+
+    public long WallMs => shard.WallMs;
+
     public MetadataImage Image => node.Metadata.Image;
 
     public Knobs Knobs => shard.World.Options.Knobs;
@@ -31,8 +36,8 @@ internal sealed class ShareBroker(
     /// <summary>The share partitions that the broker has loaded.</summary>
     public SortedDictionary<ShareKey, LockLedger> Ledgers { get; } = [];
 
-    /// <summary>The next epoch of each share session.</summary>
-    public Dictionary<(string Group, string Member), int> Sessions { get; } = [];
+    /// <summary>The open share sessions.</summary>
+    public Dictionary<(string Group, string Member), ModelSession> Sessions { get; } = [];
 
     public Partition? Find(ShareKey key) => node.Partitions.Find(key.Topic, key.Partition);
 
@@ -57,10 +62,13 @@ internal sealed class ShareBroker(
         LateMsMax + (2 * shard.World.Options.LateTicksMax / Instant.TicksPerMs) is var lateMs
         && Now > due.PlusMs(lateMs) && shard.World.Now > shard.PausedUntil.PlusMs(lateMs);
 
+    public void Count(string promise) => shard.World.Promises.Count(promise);
+
     public void Fail(string promise, string words) => shard.World.Fail(new BrokenPromise(promise, words), Id);
 
     public void Require(string promise, bool holds, string otherwise)
     {
+        Count(promise);
         if (!holds)
         {
             Fail(promise, otherwise);
@@ -69,6 +77,7 @@ internal sealed class ShareBroker(
 
     public void Same<T>(string promise, string what, T expected, T actual)
     {
+        Count(promise);
         if (!EqualityComparer<T>.Default.Equals(expected, actual))
         {
             Fail(promise, $"{what} should be {expected}, not {actual}");

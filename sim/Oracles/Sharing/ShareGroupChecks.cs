@@ -10,7 +10,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Checks the heartbeats, evictions, assignments and reloads of share groups.</summary>
+/// <summary>Checks the heartbeats, evictions and assignments of share groups.</summary>
 internal sealed class ShareGroupChecks(List<string> ids)
 {
     private const string Promise = SharePromises.Member;
@@ -18,7 +18,6 @@ internal sealed class ShareGroupChecks(List<string> ids)
     private readonly Dictionary<(ShareBroker, TopicPartition), GroupTable> _tables = [];
     private readonly Dictionary<(GroupTable, string Group, string Member), Instant> _heardAt = [];
     private readonly Dictionary<(ShareBroker, string Group), int> _sessionsMs = [];
-    private readonly HashSet<string> _written = [];    // each state that a group has had
     private ShareGroupHeartbeatRequest? _serving;
     private Action? _whenHandled;
 
@@ -32,14 +31,11 @@ internal sealed class ShareGroupChecks(List<string> ids)
         where heardAt.PlusMs(ShortestSessionMs(broker, id)) < broker.Now
         select member).FirstOrDefault();
 
-    public void OnLoaded(ShareBroker broker, GroupsLoaded loaded)
-    {
+    public static ShareGroup? Find(GroupTable? table, string id) =>
+        (table?.Find(id)?.Members as ShareMembers)?.Group;
+
+    public void OnLoaded(ShareBroker broker, GroupsLoaded loaded) =>
         _tables[(broker, loaded.Partition)] = loaded.Groups;
-        foreach (var text in ids.Select(id => Find(loaded.Groups, id)).OfType<ShareGroup>().Select(Text))
-        {
-            broker.Require(Promise, _written.Contains(text), $"no coordinator has written the loaded {text}");
-        }
-    }
 
     public void OnMetadata(ShareBroker broker) => ids.ForEach(id => ShortestSessionMs(broker, id));
 
@@ -47,7 +43,6 @@ internal sealed class ShareGroupChecks(List<string> ids)
 
     public void OnWritten(ShareBroker broker, GroupRecordsWritten written)
     {
-        _written.UnionWith(ids.Select(id => Find(written.Groups, id)).OfType<ShareGroup>().Select(Text));
         foreach (var record in written.Records)
         {
             if (record is { Key: ShareGroupMemberMetadataKey gone, Value: null })
@@ -62,7 +57,8 @@ internal sealed class ShareGroupChecks(List<string> ids)
             {
                 var isDated = group.AssignedMs > 0 || group.Members.Count == 0;
                 broker.Require(Promise, isDated, $"the assignment of {group.Id} has no time");
-                CheckTarget(broker, group);
+                var problem = ProblemOfTarget(broker, group);
+                broker.Require(Promise, problem is null, $"{group.Id} {problem}");
             }
         }
     }
@@ -85,6 +81,8 @@ internal sealed class ShareGroupChecks(List<string> ids)
         var rack = request.RackId ?? Find(table, id)?.Members.GetValueOrDefault(member)?.RackId;
         var arrivedAt = broker.Now;
         var (wanted, stored, hasHash) = ("", false, false);
+        var epochs = Find(table, id) is { } found ? new ShareEpochChecks(broker, found, request) : null;
+        string? problem = null;
         _serving = request;
         _whenHandled = () =>
         {
@@ -95,6 +93,11 @@ internal sealed class ShareGroupChecks(List<string> ids)
             var intervalMs = broker.Number(id, "heartbeat.interval.ms", 5_000);
             var known = group.Members.GetValueOrDefault(member);
             var subscribed = known?.SubscribedTopicNames;
+            problem = table?.Find(id) is { } live ? epochs?.Problem(live) : null;
+            if (request.MemberEpoch >= 0 && group.AssignmentEpoch == group.Epoch)
+            {
+                problem ??= ProblemOfTarget(broker, group);
+            }
             hasHash = group.TopicsHash != 0 || target.IsEmpty;
             (wanted, stored) = request.MemberEpoch < 0
                 ? (Text(-1, 0, null), subscribed is null)
@@ -121,6 +124,7 @@ internal sealed class ShareGroupChecks(List<string> ids)
                 broker.Require(Promise, stored, $"the group has stored wrong values for {member}");
                 broker.Same(Promise, "the member id in the response", member, told.MemberId);
                 broker.Require(Promise, hasHash, $"{id} has stored no hash of its topics");
+                broker.Require(Promise, problem is null, $"after a heartbeat of {member}, {id} {problem}");
                 _heardAt[(table!, id, member)] = arrivedAt;
             }
         };
@@ -132,7 +136,12 @@ internal sealed class ShareGroupChecks(List<string> ids)
         var group = Find(broker, id);
         var members = group?.Members.Select(it => (
             it.Key, group.AssignmentOf(it.Key).Epoch, it.Value.RackId, it.Value.ClientId, it.Value.ClientHost,
-            string.Join(',', it.Value.SubscribedTopicNames))) ?? [];
+            string.Join(',', it.Value.SubscribedTopicNames),
+            string.Concat(
+                from at in @group.AssignmentOf(it.Key).Partitions
+                let topic = broker.Image.Topic(at.Topic)
+                where topic is not null
+                select (at.Topic, topic.Name, at.Partition)))) ?? [];
         var state = members.Any() ? "Stable" : "Empty";
         var expected =
             group is null ? null : $"{(state, group.Epoch, group.AssignmentEpoch)}{string.Concat(members)}";
@@ -142,7 +151,9 @@ internal sealed class ShareGroupChecks(List<string> ids)
             var text = $"{(told.GroupState, told.GroupEpoch, told.AssignmentEpoch)}"
                 + string.Concat(told.Members.Select(static it => (
                     it.MemberId, it.MemberEpoch, it.RackId, it.ClientId, it.ClientHost,
-                    string.Join(',', it.SubscribedTopicNames))));
+                    string.Join(',', it.SubscribedTopicNames),
+                    string.Concat(it.Assignment.TopicPartitions.SelectMany(
+                        static one => one.Partitions, static (one, i) => (one.TopicId, one.TopicName, i))))));
             if (!CoordinatorTerm.IsUnavailable(told.ErrorCode))
             {
                 broker.Same(Promise, $"group {id}", expected, told.ErrorCode == ErrorCode.None ? text : null);
@@ -159,9 +170,6 @@ internal sealed class ShareGroupChecks(List<string> ids)
             ? _tables.GetValueOrDefault(
                 (broker, new(topic.Name, CoordinatorTopic.PartitionOf(id, topic.Partitions.Count))))
             : null;
-
-    private static ShareGroup? Find(GroupTable? table, string id) =>
-        (table?.Find(id)?.Members as ShareMembers)?.Group;
 
     private static ErrorCode ErrorOf(
         ShareBroker broker, GroupTable? table, ShareGroupHeartbeatRequest request)
@@ -188,7 +196,7 @@ internal sealed class ShareGroupChecks(List<string> ids)
         };
     }
 
-    private static void CheckTarget(ShareBroker broker, ShareGroup group)
+    private static string? ProblemOfTarget(ShareBroker broker, ShareGroup group)
     {
         var seats = group.Members.Select(it => (
             Allowed: group.Partitions.Initialized.Intersect(
@@ -202,8 +210,12 @@ internal sealed class ShareGroupChecks(List<string> ids)
                 : !allowed.IsSubsetOf(seats.SelectMany(static it => it.Target)) ? "omits a partition"
                 : isAlike && seats.Exists(it => it.Target.Count > target.Count + 1) ? "is uneven"
                 : null;
-            broker.Require(Promise, problem is null, $"the target assignment of {group.Id} {problem}");
+            if (problem is not null)
+            {
+                return $"has a target assignment that {problem}";
+            }
         }
+        return null;
     }
 
     private static IEnumerable<TopicIdPartition> PartitionsOf(ShareBroker broker, List<string> topics) =>
@@ -214,10 +226,4 @@ internal sealed class ShareGroupChecks(List<string> ids)
 
     private static string Text(int epoch, int intervalMs, IEnumerable<TopicIdPartition>? partitions) =>
         $"epoch {epoch}, {intervalMs} ms, {(partitions is null ? "no change" : string.Concat(partitions))}";
-
-    private static string Text(ShareGroup group) =>
-        $"{(group.Id, group.Epoch, group.AssignmentEpoch)} of {string.Concat(group.Partitions.Initialized)}"
-        + string.Concat(group.Members.Select(it => (
-            it.Key, string.Join(',', it.Value.SubscribedTopicNames), string.Concat(group.TargetOf(it.Key)),
-            group.AssignmentOf(it.Key).Epoch, string.Concat(group.AssignmentOf(it.Key).Partitions))));
 }

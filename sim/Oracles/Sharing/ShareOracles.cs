@@ -16,7 +16,7 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Passes requests, responses and trace events to the checks of share groups, and checks that each record
-/// ends for a reason. All checks stand down once a disk is damaged.
+/// ends for a reason. All checks stand down once a log of their topics is damaged.
 /// </summary>
 internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
 {
@@ -24,12 +24,15 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
     private readonly OracleSet _oracles;
     private readonly List<ShareMemberPlan> _members;
     private readonly List<string> _ids;
+    private readonly List<string> _topics =
+        [GroupCoordinator.Topic, ShareCoordinator.Topic, SharePlan.Errands];
     private readonly SortedDictionary<int, ShareBroker> _brokers = [];
     private readonly Dictionary<Exchange, Action<IResponse>> _open = [];
     private readonly Dictionary<TopicPartition, Offset> _toPrune = [];
     private readonly HashSet<string> _mayStartLate = [];    // groups that may lack `earliest`
     private readonly ShareStateLog _log;
     private readonly ShareGroupChecks _groups;
+    private readonly ShareStateCauses _causes;
     private readonly List<(ShareBroker Broker, Exchange Exchange)> _unanswered = [];
     private ShareSessionChecks? _serving;
     private bool _isEnding;    // later requests need no response before the run ends
@@ -37,8 +40,11 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
     public ShareOracles(World world, Plan plan, OracleSet oracles)
     {
         (_world, _oracles, _members) = (world, oracles, [.. plan.Clients.OfType<ShareMemberPlan>()]);
-        _ids = [.. plan.Clients.OfType<SharePlan>().Select(static it => it.Group).Distinct()];
+        var clients = plan.Clients.OfType<SharePlan>();
+        _ids = [.. clients.SelectMany(static it => new[] { it.Group, it.IdleGroup }).Distinct()];
+        _topics.AddRange(clients.Select(static it => it.Topic).Distinct());
         (_log, _groups) = (new(oracles, _brokers.Values), new(_ids));
+        _causes = new(_log, _ids);
         world.Trace.AddOracle(this);
         world.Trace.AddStepWatcher(this);
         world.Trace.Calls = this;
@@ -47,7 +53,9 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
     /// <summary>Set at the end of the run, when the members may stop.</summary>
     public bool IsDrained { get; set; }
 
-    private bool IsOn => !_world.Damage.IsAny;
+    private bool IsOn => !_world.Damage.IsAny
+        || (_oracles.Transactions.ExcuseIn(_world) == Excuse.None
+            && _topics.TrueForAll(it => _world.Damage.ExcuseForTopic(it) == Excuse.None));
 
     public void Watch(SimShard shard, Testbed.Node.Node node, IReadOnlyDictionary<string, string> settings) =>
         _brokers[shard.Id.Node.Value] = new ShareBroker(shard, node, settings, _oracles);
@@ -73,6 +81,10 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
     {
         _groups.OnHandled();
         var broker = _brokers[exchange.Shard.Id.Node.Value];
+        if (!IsOn && request is ShareFetchRequest)
+        {
+            _world.Promises.Count([.. SharePromiseRows.Rows.Select(static it => it.Id)], Excuse.Damage);
+        }
         if (IsOn && broker.Image.FeatureLevel(Features.ShareVersion) > 0
             && CheckOf(broker, exchange, request) is { } check)
         {
@@ -99,6 +111,10 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
 
     public void OnMark(World world, NodeId node, string name)
     {
+        if (name == "share-state-retried")
+        {
+            _causes.OnRetried();
+        }
     }
 
     public void OnStepDone(World world, NodeId node) => _groups.OnHandled();
@@ -117,7 +133,14 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
                 break;
             case ShareStateDecided it:
                 _log.OnDecided(broker, it);
+                _causes.OnDecided(broker, it.Call);
                 CheckEnds(broker, it);
+                break;
+            case ShareStatesLoaded it:
+                _log.OnLoaded(broker, it);
+                break;
+            case ShareFetchOverslept(var key):
+                broker.Ledgers[key].OnOverslept();
                 break;
             case SharePartitionLoaded it:
                 OnLoaded(broker, it.Key, StoredShare.Of(it.State));
@@ -141,12 +164,15 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
                 break;
             case GroupsLoaded it:
                 _groups.OnLoaded(broker, it);
+                _causes.OnLoaded(broker, it.Groups);
                 break;
             case GroupsLeft it:
                 _groups.OnLeft(broker, it.Partition);
                 break;
             case GroupRecordsWritten it:
+                _log.CatchUp();
                 _groups.OnWritten(broker, it);
+                _causes.OnWritten(broker, it);
                 break;
             default:
                 break;
@@ -158,7 +184,7 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
     /// </summary>
     public BrokenPromise? Unfinished()
     {
-        if (!IsOn || _oracles.NewestMetadata.FeatureLevel(Features.ShareVersion) == 0)
+        if (_world.Damage.IsAny || _oracles.NewestMetadata.FeatureLevel(Features.ShareVersion) == 0)
         {
             return null;
         }
@@ -209,24 +235,43 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
     {
         return request switch
         {
-            ShareFetchRequest it => (_serving = new(broker, it) { IsHonest = IsHonest() }).OnResponse,
-            ShareAcknowledgeRequest it => (_serving = new(broker, it) { IsHonest = IsHonest() }).OnResponse,
+            ShareFetchRequest it =>
+                (_serving = new(broker, it) { IsHonest = IsHonest(), Exchange = exchange }).OnResponse,
+            ShareAcknowledgeRequest it =>
+                (_serving = new(broker, it) { IsHonest = IsHonest(), Exchange = exchange }).OnResponse,
             ShareGroupHeartbeatRequest it => _groups.OnHeartbeat(broker, it, exchange.Access),
             ShareGroupDescribeRequest { GroupIds: [var id] } => _groups.OnDescribe(broker, id),
-            DescribeShareGroupOffsetsRequest { Groups: [var it] } => OfAdmin(it.GroupId),
-            AlterShareGroupOffsetsRequest it => OfAdmin(it.GroupId),
-            DeleteShareGroupOffsetsRequest it => OfAdmin(it.GroupId),
-            DeleteGroupsRequest { GroupsNames: [var id] } => OfAdmin(id),
+            DescribeShareGroupOffsetsRequest it => OfOffsets(broker, it),
+            AlterShareGroupOffsetsRequest it => Changing(Admin(it.GroupId).Of(it)),
+            DeleteShareGroupOffsetsRequest it when Admin(it.GroupId) is var checks =>
+                Changing(told => checks.OnDeleted(it, (DeleteShareGroupOffsetsResponse)told)),
+            DeleteGroupsRequest { GroupsNames: [var id] } when Admin(id) is var checks =>
+                Changing(told => checks.OnDeleted((DeleteGroupsResponse)told)),
             _ => ShareStateEchoes.CheckOf(broker, request),
         };
 
         bool IsHonest() => _members.Exists(it => SimNode.HostOf(new(it.Id)) == exchange.Remote.Host);
 
-        Action<IResponse> OfAdmin(string id)
+        ShareAdminChecks Admin(string id) => new(broker, _log, _groups, id);
+
+        Action<IResponse> Changing(Action<IResponse> check)
         {
-            var checks = new ShareAdminChecks(broker, _log, _groups, id);
-            return response => checks.OnResponse(request, response);
+            _causes.Open.Add((broker, request));
+            return check + (_ => _causes.Open.Remove((broker, request)));
         }
+    }
+
+    private Action<IResponse> OfOffsets(ShareBroker broker, DescribeShareGroupOffsetsRequest request)
+    {
+        var checks = request.Groups.ConvertAll(it =>
+            new ShareOffsetChecks(broker, _brokers.Values, _log, (it, _groups.Find(broker, it.GroupId))));
+        return response =>
+        {
+            foreach (var (check, told) in checks.Zip(((DescribeShareGroupOffsetsResponse)response).Groups))
+            {
+                check.OnResponse(told);
+            }
+        };
     }
 
     private void OnLoaded(ShareBroker broker, ShareKey key, StoredShare state)
@@ -285,6 +330,7 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
         foreach (var offset in passed.Select(it => first + it)
             .Concat(change.Records.Keys.Where(change.IsDone)))
         {
+            broker.Count(SharePromises.End);
             if (!stored.IsDone(offset) && !writers.Exists(it => it.MayEnd(offset)))
             {
                 broker.Fail(SharePromises.End, $"{key} gives up offset {offset} without a reason");

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
+using Testbed.Node.Requests;
 using Testbed.Node.Shares;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -19,11 +20,15 @@ internal sealed class ShareSessionChecks
     private readonly ImmutableSortedDictionary<string, string> _configs;
     private readonly SortedDictionary<ShareKey, Part> _parts = [];
     private readonly ErrorCode _expected;
+    private readonly Instant _arrivedAt;
+    private ModelSession? _session;
+    private int _requestNumber;
 
     public ShareSessionChecks(ShareBroker broker, ShareFetchRequest request)
         : this(broker, request.GroupId, request.MemberId, request.IsRenewAck)
     {
         _fetch = request;
+        _arrivedAt = broker.Now;
         request.Topics.ForEach(topic => topic.Partitions.ForEach(part => part.AcknowledgementBatches.ForEach(
             it => Add(
                 topic.TopicId, part.PartitionIndex, it.FirstOffset, it.LastOffset, it.AcknowledgeTypes))));
@@ -49,6 +54,8 @@ internal sealed class ShareSessionChecks
 
     /// <summary>True for the client library, which sends Gap only for offsets without a record.</summary>
     public bool IsHonest { get; init; }
+
+    public required Exchange Exchange { get; init; }
 
     /// <summary>Called when the broker says that it has taken a partition's acknowledgements.</summary>
     public void OnApplied(ShareKey key)
@@ -80,25 +87,27 @@ internal sealed class ShareSessionChecks
         {
             JudgeDeliveries(_fetch!, fetched);
             JudgeLeaders(fetched);
+            JudgeWait(_fetch!, fetched);
         }
     }
 
     private ErrorCode Advance(int epoch)
     {
         var (sessions, opens) = (_broker.Sessions, epoch == 0 && _fetch is not null);
-        var isOpen = sessions.TryGetValue(_id, out var next);
+        var isOpen = sessions.TryGetValue(_id, out _session);
         var isFull = !isOpen && sessions.Count >= _broker.Number("", "max.share.sessions", 2_000);
         var error = _id is ("", _) or (_, { Length: 0 or > 36 }) ? ErrorCode.InvalidRequest
             : opens ? (isFull ? ErrorCode.ShareSessionLimitReached : ErrorCode.None)
             : !isOpen && epoch != 0 ? ErrorCode.ShareSessionNotFound
-            : epoch == 0 || (epoch != next && epoch != -1) ? ErrorCode.InvalidShareSessionEpoch
+            : epoch == 0 || (epoch != _session!.NextEpoch && epoch != -1) ? ErrorCode.InvalidShareSessionEpoch
             : ErrorCode.None;
         if (error != ErrorCode.None)
         {
             return error;
         }
 
-        sessions[_id] = epoch + 1;
+        _session = sessions[_id] = opens ? new() : _session!;
+        _requestNumber = _session.OnRequest(epoch, _fetch);
         if (epoch < 0)
         {
             sessions.Remove(_id);
@@ -167,6 +176,20 @@ internal sealed class ShareSessionChecks
         }
     }
 
+    /// <summary>A fetch of an open session that has nothing to report waits for MaxWaitMs.</summary>
+    private void JudgeWait(ShareFetchRequest request, ShareFetchResponse response)
+    {
+        var isEmpty = response.Responses.SelectMany(static it => it.Partitions)
+            .All(static it => it is { ErrorCode: ErrorCode.None, AcquiredRecords: [] });
+        var mustWait = isEmpty && request.MaxRecords > 0
+            && !Exchange.IsAbandoned && _broker.Image.Quotas.IsEmpty
+            && _broker.Sessions.GetValueOrDefault(_id) == _session && _session!.WasEmptyAt < _requestNumber;
+        _broker.Require(
+            SharePromises.Response,
+            !mustWait || _broker.Now >= _arrivedAt.PlusMs(int.Max(0, request.MaxWaitMs)),
+            $"a fetch of {_id} ends without records before MaxWaitMs");
+    }
+
     private void JudgeDeliveries(ShareFetchRequest request, ShareFetchResponse response)
     {
         var count = 0L;
@@ -174,6 +197,9 @@ internal sealed class ShareSessionChecks
         {
             foreach (var part in topic.Partitions.Where(static it => it.AcquiredRecords.Count > 0))
             {
+                var isWanted = _broker.Sessions.GetValueOrDefault(_id) == _session
+                    && _session!.HadSince(_requestNumber, new(topic.TopicId, part.PartitionIndex));
+                _broker.Require(SharePromises.Response, isWanted, $"{_id} gets records outside its session");
                 var ledger =
                     _broker.Ledgers.GetValueOrDefault(new(_id.Group, topic.TopicId, part.PartitionIndex));
                 _broker.Require(

@@ -75,6 +75,27 @@ internal sealed class ShareStateLog(OracleSet oracles, ICollection<ShareBroker> 
 
         _live[term] = after;
         Of(key).Decided.Add($"{after}");
+        if (api == ApiKey.ReadShareGroupStateSummary)
+        {
+            Of(key).Summaries.Add(after);
+        }
+    }
+
+    /// <summary>
+    /// Compares all states that a coordinator has loaded, also those that no call asks for.
+    /// </summary>
+    public void OnLoaded(ShareBroker broker, ShareStatesLoaded loaded)
+    {
+        CatchUp();
+        var keys = _histories.Keys.Where(it => PartitionOf(it) == loaded.Partition).Union(loaded.Table.Keys);
+        foreach (var key in keys.ToList())
+        {
+            if (TryReplay(broker, key, out var expected))
+            {
+                var found = loaded.Table.Find(key) is { } state ? StoredShare.Of(state) : null;
+                broker.Same(SharePromises.State, $"the loaded state of {key}", $"{expected}", $"{found}");
+            }
+        }
     }
 
     private TopicPartition PartitionOf(ShareKey key) =>
@@ -106,7 +127,11 @@ internal sealed class ShareStateLog(OracleSet oracles, ICollection<ShareBroker> 
         var history = Of(key);
         var (before, after) = (history.Latest, Apply(history.Latest, value));
         history.SnapshotAt = value is ShareSnapshotValue ? offset : history.SnapshotAt;
-        if (!history.Decided.Contains($"{after}")
+
+        // Records are committed in the order of their decisions. A snapshot may repeat the state.
+        var index = history.Decided.IndexOf($"{after}");
+        history.Decided.RemoveRange(0, $"{after}" == $"{before}" ? 0 : index + 1);
+        if (index < 0 && $"{after}" != $"{before}"
             && (after is not null || broker.Image.Topic(key.Topic) is not null))
         {
             broker.Fail(SharePromises.State, $"{key}: no call explains the record at {offset}, with {after}");
@@ -116,7 +141,7 @@ internal sealed class ShareStateLog(OracleSet oracles, ICollection<ShareBroker> 
             SharePromises.State,
             value is not ShareSnapshotValue it || it is { CreateTimestamp: > 0, WriteTimestamp: > 0 },
             "a snapshot lacks the times by which Kafka renews it");
-        history.States.Add(after);
+        history.Add(after, broker.WorldTime);
         if (before is null || after?.StateEpoch != before.StateEpoch || after.Start < before.Start)
         {
             history.ResetAt = history.States.Count - 1;

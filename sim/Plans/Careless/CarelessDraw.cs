@@ -30,7 +30,11 @@ internal static class CarelessDraw
     ];
 
     public static ImmutableArray<RequiredMark> TransactionMarks { get; } =
-        [new("pending-offset-replaced", 500), new("client.epochs-exhausted", 1_000)];
+    [
+        new("pending-offset-replaced", 500), new("client.epochs-exhausted", 1_000),
+        new("client.marker-of-old-coordinator", 500), new("client.marker-of-old-producer", 500),
+        new("client.marker-of-previous-transaction", 500), new("client.overtaking-batch-refused", 500),
+    ];
 
     public static Plan AddGroup(Plan plan, Prng random)
     {

@@ -28,6 +28,9 @@ internal abstract record SharePlan : ClientPlan
     /// <summary>If true, a member stays away for two of every five seconds, so its group can empty.</summary>
     public bool TakesBreaks { get; init; }
 
+    /// <summary>A second share group, which is mostly empty, so that operators can change it.</summary>
+    internal string IdleGroup => $"{Group}-idle";
+
     internal IEnumerable<string> Problems(Plan plan)
     {
         if (this is { PauseMsMax: < 1 } or { SlipsOneIn: < 2 } or ShareMemberPlan { RecordsMax: < 1 })

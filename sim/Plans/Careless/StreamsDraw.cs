@@ -13,6 +13,7 @@ internal static class StreamsDraw
     private const int FirstCareless = 571;
     private const int FirstOrderly = 581;
     private const int Admin = 580;
+    private const int Transactor = 749;
 
     public static ImmutableArray<RequiredMark> Marks { get; } =
     [
@@ -49,6 +50,28 @@ internal static class StreamsDraw
                 TakesBreaks = takeBreaks,
             });
         }
+    }
+
+    /// <summary>
+    /// Adds a producer that commits offsets for the careless members, as exactly_once_v2 does.
+    /// </summary>
+    public static Plan AddTransactor(Plan plan, Prng random)
+    {
+        var members = plan.Clients.OfType<StreamsMemberPlan>();
+        if (members.FirstOrDefault(static it => !it.IsOrderly) is not { } member)
+        {
+            return plan;
+        }
+        var transactor = new CarelessTransactorPlan
+        {
+            Id = Transactor,
+            Topic = member.Topic,
+            Group = member.Group,
+            TransactionalId = member.Group,
+        };
+        plan = CarelessDraw.Add(
+            plan, random, [transactor], TransactionCoordinator.Topic, BrokerSettings.OfTransactions);
+        return plan with { Clients = [.. plan.Clients.DistinctBy(static it => it.Id)] };
     }
 
     private static IEnumerable<KeyValuePair<string, string>> Settings(Prng random) =>

@@ -50,6 +50,7 @@ internal static class PlanFeatures
             Marks = CarelessDraw.TransactionMarks,
         },
         new("streams-groups", OneIn: 6, StreamsDraw.AddTo) { Marks = StreamsDraw.Marks },
+        new("streams-transactions", OneIn: 2, StreamsDraw.AddTransactor) { NeedsTransactions = true },
 
         // Producers and consumers
         new("raw-records", OneIn: 5, RawRecordsDraw.AddTo) { Marks = [new("client.raw-session-used", 500)] },
@@ -78,7 +79,7 @@ internal static class PlanFeatures
 
         new("registry", OneIn: 5, RegistryDraw.AddTo)
         {
-            Marks = [new("registry-race-lost", 500), new("client.schema-deleted", 500)],
+            Marks = RegistryDraw.Marks,
         },
         new(Shards, OneIn: 2, static (plan, _) => PlanDraw.WithShards(plan, ShardsMax)),
         new("windows", OneIn: 8, WindowsDraw.AddTo)

@@ -1,24 +1,46 @@
+using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Registry;
+using Testbed.Sim.Faults;
+using Testbed.Sim.Runs;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>Adds users of the schema registry. In half of the plans they create its topic first.</summary>
+/// <summary>Adds users of the schema registry. In most plans they create its topic first.</summary>
 internal static class RegistryDraw
 {
     private const string Topic = RegistryService.Topic;
     private const int Operator = 590;
     private const int FirstUser = 591;
+    private const int FirstFault = 5_900_000;
+
+    public static ImmutableArray<RequiredMark> Marks { get; } =
+    [
+        new("registry-race-lost", 500), new("client.schema-deleted", 500), new("registry-reloaded", 1_000),
+        new("registry-outcome-unknown", 1_000), new("registry-leader-unconfirmed", 2_000),
+    ];
 
     public static Plan AddTo(Plan plan, Prng random)
     {
         var periodMs = random.Between(200, 800);
-        bool? usesContext = periodMs % 3 == 0 ? true : null;
-        var users = Enumerable.Range(FirstUser, (int)random.Between(2, 3)).Select(id =>
-            new RegistryUserPlan { Id = id, Topic = Topic, PeriodMs = periodMs, UsesContext = usesContext });
-        plan = plan with { Clients = [.. plan.Clients, .. users] };
-        if (random.Chance(1, 2))
+        var user = new RegistryUserPlan
+        {
+            Id = FirstUser,
+            Topic = Topic,
+            PeriodMs = periodMs,
+            UsesContext = random.Chance(2, 3),
+            WritesRecords = random.Chance(1, 3),
+        };
+        var users =
+            Enumerable.Range(FirstUser, (int)random.Between(2, 3)).Select(id => user with { Id = id });
+        plan = plan with
+        {
+            Clients = [.. plan.Clients, .. users],
+            Faults = [.. plan.Faults.Concat(Faults(plan, random)).OrderBy(static it => it.AtMs)],
+        };
+        if (random.Chance(1, 3))
         {
             return plan;
         }
@@ -28,5 +50,22 @@ internal static class RegistryDraw
             : [];
         var topic = TopicDraw.Compacted(plan.Seed, Topic, plan.Topics.Max(static it => it.Replicas));
         return plan with { Topics = [.. plan.Topics, topic], Clients = [.. plan.Clients, .. operators] };
+    }
+
+    /// <summary>Loses the responses to appends, so that brokers cannot know their outcome.</summary>
+    private static IEnumerable<Fault> Faults(Plan plan, Prng random)
+    {
+        var isCalm = plan.Faults.Count == 0 || plan.Nodes.Count == 1;
+        for (var left = isCalm ? 0 : random.Below(7); left > 0; left--)
+        {
+            var afterUs = random.Below(3_000L);
+            yield return new AtEvent(
+                EventOrigin.State, OneIn: 1, EventEffect.Reset, HitsPeer: false, afterUs, ForMs: 1)
+            {
+                Id = FirstFault + left,
+                AtMs = random.Below(plan.DurationMs),
+                Event = "registry-appending",
+            };
+        }
     }
 }

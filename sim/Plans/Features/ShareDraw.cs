@@ -5,6 +5,7 @@ using Testbed.Foundation;
 using Testbed.Node.Coordinators;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Runs;
+using Testbed.Wire;
 
 namespace Testbed.Sim.Plans;
 
@@ -22,6 +23,8 @@ internal static class ShareDraw
     [
         new("client.share-record-redelivered", 500), new("client.share-lock-renewed", 500),
         new("client.share-offsets-reset", 500), new("client.share-group-deleted", 1_000),
+        new("share-reset-noticed", 2_000), new("share-partition-fenced", 1_000),
+        new("share-call-failed", 500),
     ];
 
     public static Plan AddTo(Plan plan, Prng random)
@@ -98,6 +101,9 @@ internal static class ShareDraw
     [
         new("share.coordinator.state.topic.num.partitions", $"{random.Between(1, 3)}"),
         new("share.coordinator.snapshot.update.records.per.snapshot", $"{random.Below(12)}"),
+        new(
+            "share.coordinator.write.timeout.ms",
+            $"{(random.Chance(1, 2) ? 5_000 : 100 << random.Below(4))}"),
         new("group.share.min.record.lock.duration.ms", "1000"),
         new("group.share.record.lock.duration.ms", $"{random.Between(1_000, 3_000)}"),
         new("group.share.delivery.count.limit", $"{random.Between(2, 6)}"),
@@ -110,6 +116,22 @@ internal static class ShareDraw
         new("group.share.max.share.sessions", $"{random.Between(5, 12)}"),
     ];
 
+    /// <summary>
+    /// Delays a call to a share coordinator while a broker restarts, which may be its sender.
+    /// </summary>
+    private static HeldMessage Held(int receiver, int sender, Prng random)
+    {
+        ApiKey[] apis =
+        [
+            ApiKey.WriteShareGroupState, ApiKey.WriteShareGroupState, ApiKey.ReadShareGroupState,
+            ApiKey.InitializeShareGroupState, ApiKey.DeleteShareGroupState,
+        ];
+        var restart = new Restart(sender, StopMs: 200, DownMs: 1);
+        var api = apis[random.Below(apis.Length)];
+        return new(
+            receiver, api, IsResponse: false, Skip: 0, random.Between(300, 2_500), restart, ThenAfterMs: 0);
+    }
+
     /// <summary>Short outages make brokers load their state. A plan without faults stays so.</summary>
     private static IEnumerable<Fault> Faults(Plan plan, Prng random)
     {
@@ -117,8 +139,9 @@ internal static class ShareDraw
         for (var left = plan.Faults.Count == 0 ? 0 : random.Below(4); left > 0; left--)
         {
             var broker = brokers[random.Below(brokers.Count)].Id;
-            Fault fault = random.Below(3) switch
+            Fault fault = random.Below(brokers.Count > 1 ? 5 : 3) switch
             {
+                >= 3 => Held(brokers[random.Below(brokers.Count)].Id, broker, random),
                 0 => new ProcessCrash(FirstClient + random.Below(2), DownMs: 100),
                 1 => new ProcessCrash(broker, DownMs: 1),
                 _ => new Restart(broker, StopMs: 200, DownMs: 1),

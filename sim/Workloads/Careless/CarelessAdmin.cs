@@ -83,12 +83,7 @@ internal sealed class CarelessAdmin(CarelessClient client)
     private async EngineTask List()
     {
         var version = client.Version(0, 5);
-        var request = new ListGroupsRequest
-        {
-            StatesFilter =
-                version < 4 ? [] : client.OneOf<List<string>>([], ["stable"], ["Empty", "Reconciling"]),
-            TypesFilter = version < 5 ? [] : client.OneOf<List<string>>([], ["Classic"], ["consumer"]),
-        };
+        var request = GroupFilters.Draw(client.Random, version);
         await client.Groups.Ask<ListGroupsResponse>(request, version);
     }
 

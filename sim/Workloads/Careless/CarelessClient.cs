@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Models.Histories;
 using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 
@@ -33,6 +34,8 @@ internal sealed class CarelessClient(
     public Prng Random { get; } = context.Shard.Random("workload");
 
     public bool IsWorkTime => context.Expected.IsWorkTime;
+
+    public bool MayExpireProducers => whole.MayExpireProducers;
 
     public CarelessLink Groups => field ??= new CarelessLink(this, CoordinatorLink.Group, plan.Group);
 
@@ -70,6 +73,18 @@ internal sealed class CarelessClient(
         IsWorkTime && BreakLeftMs == 0
             && !Slips(rarity: plan is CarelessMemberPlan { Instance: null } ? 2 : 1);
 
+    /// <summary>
+    /// Checks a promise about a transaction's write to a partition, unless damage excuses it.
+    /// </summary>
+    public void Require(string promise, TopicPartition at, bool holds, string otherwise)
+    {
+        var excuse = context.Expected.ExcuseForTransactions.Or(context.Expected.ExcuseFor(at.Topic));
+        if (context.Judges(promise, excuse) && !holds)
+        {
+            context.Check(new BrokenPromise(promise, $"{at} {otherwise}"));
+        }
+    }
+
     public bool PicksNewProtocol() => Random.Chance(plan.NewProtocolPercent, 100);
 
     public T OneOf<T>(params IReadOnlyList<T> items) => items[Random.Below(items.Count)];
@@ -87,7 +102,7 @@ internal sealed class CarelessClient(
 
     public void Publish(CarelessIdentity identity)
     {
-        identities.Remove(identity);
+        identities.RemoveAll(it => it with { Owned = identity.Owned } == identity);
         identities.Add(identity);
     }
 
@@ -118,4 +133,7 @@ internal sealed class CarelessClient(
 internal sealed record CarelessIdentity(string Id, string? Instance, int Epoch)
 {
     public static CarelessIdentity None => new("", null, -1);
+
+    /// <summary>The partitions that the member had in this epoch.</summary>
+    public List<TopicPartition> Owned { get; init; } = [];
 }

@@ -32,6 +32,11 @@ internal sealed class CarelessLink(CarelessClient client, sbyte keyType, string 
         if (outcome.Response is not { } response
             || CoordinatorTerm.IsUnavailable(errorOf?.Invoke(response) ?? ErrorCode.None))
         {
+            if (outcome.Response is { } refusal
+                && errorOf?.Invoke(refusal) == ErrorCode.CoordinatorLoadInProgress)
+            {
+                ListWhileLoading();
+            }
             _coordinator = NodeId.None;
             return null;
         }
@@ -52,6 +57,20 @@ internal sealed class CarelessLink(CarelessClient client, sbyte keyType, string 
             (client.Random.Chance(1, 3) ? _repeats[^1] : client.OneOf<Action>(_repeats))();
         }
         return Cluster.Send<TResponse>(broker(), request, options);
+    }
+
+    /// <summary>A load is so short that few other lists meet one.</summary>
+    private void ListWhileLoading()
+    {
+        var options = new RequestOptions(TimeoutMs);
+        if (keyType == CoordinatorLink.Group)
+        {
+            _ = Cluster.Send<ListGroupsResponse>(_coordinator, new ListGroupsRequest(), options);
+        }
+        else
+        {
+            _ = Cluster.Send<ListTransactionsResponse>(_coordinator, new ListTransactionsRequest(), options);
+        }
     }
 
     private async EngineTask<NodeId> Find()

@@ -17,7 +17,7 @@ internal sealed class CarelessOffsets(CarelessClient client)
     /// <summary>Does what a member may do between two heartbeats. It does not wait for responses.</summary>
     public void Work(CarelessIdentity member, List<TopicPartition> owned, int oldestVersion)
     {
-        client.Publish(member);
+        client.Publish(member with { Owned = owned });
         var sender =
             client.Slips() ? member with { Epoch = member.Epoch + client.OneOf(-2, -1, -1, 1) } : member;
         while (Random.Chance(1, 4))

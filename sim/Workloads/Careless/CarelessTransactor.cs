@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -34,12 +33,6 @@ internal sealed class CarelessTransactor
         _link = new CarelessLink(client, CoordinatorLink.Transaction, _id);
         _writes = new CarelessWrites(client, _link, _id);
     }
-
-    private static ImmutableArray<string> States { get; } =
-    [
-        "Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort", "Dead",
-        "PrepareEpochFence", "Unknown",
-    ];
 
     public async EngineTask Run()
     {
@@ -123,6 +116,10 @@ internal sealed class CarelessTransactor
             ProducerEpoch = _producer.Epoch,
             Committed = commits,
         };
+        if (!_isVersion2)
+        {
+            _writes.EndedWithoutBump = _producer;
+        }
         var version = _isVersion2 ? (short)5 : _client.Version(0, 4);
         var told = await _link.Ask<EndTxnResponse>(request, version, static it => it.ErrorCode);
         if (_isVersion2 && told is { ErrorCode: ErrorCode.None })
@@ -145,6 +142,10 @@ internal sealed class CarelessTransactor
         }
         if (!_isVersion2)
         {
+            if (_client.Random.Chance(1, _writes.HasWritten(_producer.Id, partitions[^1]) ? 20 : 2))
+            {
+                await _writes.OvertakeRefused(_producer, partitions[^1], () => AddPartitions(partitions));
+            }
             var internalTopic = _client.OneOf(GroupCoordinator.Topic, TransactionCoordinator.Topic);
             var added = _client.Slips(rarity: 4) ? [new(internalTopic, 0)] : partitions;
             await Retry(() => AddPartitions(added.FindAll(_ => !_client.Slips())));
@@ -205,7 +206,8 @@ internal sealed class CarelessTransactor
         var patterns = _client.Slips() ? SamplePatterns.Invalid : SamplePatterns.Valid;
         var list = new ListTransactionsRequest
         {
-            StateFilters = [.. States.Where(_ => _client.Random.Chance(version, 3))],
+            StateFilters =
+                [.. TransactionCall.States.Append("Unknown").Where(_ => _client.Random.Chance(version, 3))],
             ProducerIdFilters = _client.Random.Chance(1, 3) ? [_producer.Id.Value] : [],
             DurationFilter = version < 1 ? -1 : _client.OneOf(-1, _client.Random.Below(500)),
             TransactionalIdPattern =

@@ -1,7 +1,8 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
-using Testbed.Models.Histories;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Transactions;
 using Testbed.Sim.Oracles;
@@ -21,9 +22,16 @@ internal sealed class CarelessWrites(CarelessClient client, CarelessLink link, s
 
     // The acknowledged batches in each epoch. Never enumerated.
     private readonly Dictionary<(ProducerStamp, TopicPartition), int> _sequences = [];
+    private readonly HashSet<(ProducerId, Uuid, int)> _written = [];
+
+    /// <summary>The last epoch in which the producer has sent an EndTxn that keeps the epoch.</summary>
+    public ProducerStamp EndedWithoutBump { get; set; } = ProducerStamp.None;
 
     private TransactionEntry? Committed =>
         client.Context.Expected.Oracles.Transactions.Entries.GetValueOrDefault(id);
+
+    public bool HasWritten(ProducerId producer, TopicPartition at) =>
+        _written.Contains((producer, client.Topics.IdOf(at.Topic), at.Partition));
 
     /// <summary>Sends a batch to each partition, all at once. Returns the first partition's error.</summary>
     public async EngineTask<ErrorCode?> Produce(
@@ -46,11 +54,42 @@ internal sealed class CarelessWrites(CarelessClient client, CarelessLink link, s
     {
         var request = RequestFor(producer, [at], skipped: 100);
         var outcome = await link.Send<ProduceResponse>(() => LeaderOf(at), request, client.Version(12, 13));
-        if (outcome.Response?.Responses[0].PartitionResponses[0].ErrorCode == ErrorCode.None
-            && !client.Context.Expected.IsDamaged)
+        var error = outcome.Response?.Responses[0].PartitionResponses[0].ErrorCode;
+        client.Require("T1", at, error != ErrorCode.None, $"accepts a gap in the sequence of {producer}");
+    }
+
+    /// <summary>
+    /// Sends a batch before the partition is added, and a later batch afterwards. With transaction version 1,
+    /// only a leader that remembers the refused batch can refuse the later one. A fenced epoch may
+    /// write in between.
+    /// </summary>
+    public async EngineTask OvertakeRefused(
+        ProducerStamp producer, TopicPartition at, Func<EngineTask<ErrorCode?>> addPartition)
+    {
+        var before = ProcessOfLeader(at);
+        var refusal = await Send(producer, isVersion2: false, [at]);
+        if (refusal is not (ErrorCode.InvalidTxnState or ErrorCode.TransactionAbortable))
         {
-            client.Context.Check(
-                new BrokenPromise("T1", $"{at} accepts a gap in the sequence of {producer}"));
+            return;
+        }
+        var options = new RequestOptions(TimeoutMs, 11, 11);
+        if (producer.Epoch > 0 && client.Random.Chance(1, 2))
+        {
+            var fenced = producer with { Epoch = (short)(producer.Epoch - 1) };
+            await client.Context.Cluster.Send<ProduceResponse>(
+                LeaderOf(at), RequestFor(fenced, [at], 0), options);
+        }
+        await addPartition();
+        var request = RequestFor(producer, [at], skipped: 100);
+        var outcome = await client.Context.Cluster.Send<ProduceResponse>(LeaderOf(at), request, options);
+        var error = outcome.Response?.Responses[0].PartitionResponses[0].ErrorCode;
+        if (error == ErrorCode.OutOfOrderSequenceNumber)
+        {
+            client.Context.Shard.Trace.Mark("client.overtaking-batch-refused");
+        }
+        else if (before == ProcessOfLeader(at))
+        {
+            client.Require("T1", at, error != ErrorCode.None, $"lets a batch of {producer} overtake another");
         }
     }
 
@@ -58,6 +97,7 @@ internal sealed class CarelessWrites(CarelessClient client, CarelessLink link, s
     {
         var version = isVersion2 ? client.Version(5, 6) : client.Version(0, 4);
         var member = version < 3 || client.Random.Chance(1, 2) ? CarelessIdentity.None : client.AnyMember();
+        var owned = member.Owned.FindAll(_ => client.Random.Chance(2, 3));
         var request = new TxnOffsetCommitRequest
         {
             TransactionalId = id,
@@ -67,7 +107,7 @@ internal sealed class CarelessWrites(CarelessClient client, CarelessLink link, s
             MemberId = member.Id,
             GroupInstanceId = member.Instance,
             GenerationIdOrMemberEpoch = member.Epoch,
-            Topics = client.Topics.Partitions().ConvertAll(OffsetFor),
+            Topics = (owned is [] ? client.Topics.Partitions() : owned).ConvertAll(OffsetFor),
         };
         var before = Committed;
         var error = ErrorOf(await client.Groups.Ask<TxnOffsetCommitResponse>(request, version, ErrorOf));
@@ -89,17 +129,25 @@ internal sealed class CarelessWrites(CarelessClient client, CarelessLink link, s
         var (before, version) = (Committed, isVersion2 ? client.Version(12, 13) : client.Version(3, 11));
         var leader = LeaderOf(led[0]);
         var outcome = await link.Send<ProduceResponse>(() => LeaderOf(led[0]), request, version);
-        var errors = (client.Slips() ? null : outcome.Response)?.Responses
-            .SelectMany(static topic => topic.PartitionResponses, static (_, one) => one.ErrorCode).ToList();
+        var results = (client.Slips() ? null : outcome.Response)?.Responses
+            .SelectMany(static topic => topic.PartitionResponses).ToList();
+        var errors = results?.ConvertAll(static one => one.ErrorCode);
         foreach (var (partition, error) in led.Zip(errors ?? []))
         {
             Judge(before, producer, isVersion2, partition, error);
-            var key = (producer, partition);
-            _sequences[key] = _sequences.GetValueOrDefault(key) + (error == ErrorCode.None ? 1 : 0);
+            if (error == ErrorCode.None)
+            {
+                _sequences[(producer, partition)] = _sequences.GetValueOrDefault((producer, partition)) + 1;
+                _written.Add((producer.Id, client.Topics.IdOf(partition.Topic), partition.Partition));
+            }
         }
-        if (isVersion2 && errors is [ErrorCode.None, ..] && client.Random.Chance(1, 4))
+        if (results is [{ ErrorCode: ErrorCode.None } stored, ..] && led[0].Topic == CarelessTopics.Lasting
+            && client.Context.Expected.ExcuseForTransactions == Excuse.None && client.Random.Chance(1, 4))
         {
-            await Describe(leader, producer, led[0]);
+            var sequence = _sequences[(producer, led[0])] - 1;
+            var batch = new AcknowledgedBatch(leader, led[0], producer, sequence, new(stored.BaseOffset));
+            await new OpenTransactionProbes(client, id, batch)
+                .Run(bumpsEpoch: isVersion2 && producer != EndedWithoutBump);
         }
         return errors?[0] is not ErrorCode.NotEnoughReplicas and var first ? first : null;
     }
@@ -116,32 +164,16 @@ internal sealed class CarelessWrites(CarelessClient client, CarelessLink link, s
             ? adds || isAdded
             : error is ErrorCode.InvalidProducerEpoch or ErrorCode.ProducerFenced
                 or ErrorCode.InvalidProducerIdMapping;
-        if (isOwner && isWrong && !client.Context.Expected.IsDamaged)
-        {
-            var words = $"producer {producer} owns '{id}', but its write to {at} gets {error}";
-            client.Context.Check(new BrokenPromise(TransactionalIdModel.Contract, words));
-        }
+        var words = $"refuses a write with {error}, although producer {producer} owns '{id}'";
+        client.Require(TransactionalIdModel.Contract, at, !(isOwner && isWrong), words);
     }
 
-    /// <summary>The broker that has acknowledged a batch must show its transaction as open.</summary>
-    private async EngineTask Describe(NodeId broker, ProducerStamp producer, TopicPartition at)
+    /// <summary>Changes when the leader changes or restarts, or when the topic is created again.</summary>
+    private (Uuid?, LeaderEpoch?, long?) ProcessOfLeader(TopicPartition at)
     {
-        var request = new DescribeProducersRequest
-        {
-            Topics = [new() { Name = at.Topic, PartitionIndexes = [at.Partition] }],
-        };
-        var outcome = await link.Send<DescribeProducersResponse>(() => broker, request, version: 0);
-        var sequence = _sequences[(producer, at)] - 1;
-        if (outcome.Response?.Topics[0].Partitions[0] is { ErrorCode: ErrorCode.None } told
-            && at.Topic == CarelessTopics.Lasting && LeaderOf(at) == broker
-            && !client.Context.Expected.IsDamaged
-            && Committed is { Status: TransactionStatus.Ongoing } open && open.Producer == producer
-            && !told.ActiveProducers.Exists(it => it.CurrentTxnStartOffset >= 0 && it.LastSequence == sequence
-                && (it.ProducerId, it.ProducerEpoch) == (producer.Id.Value, producer.Epoch)))
-        {
-            client.Context.Check(
-                new BrokenPromise("T2", $"{at} does not show the transaction of {producer}"));
-        }
+        var topic = client.Topics.Image.Topic(at.Topic);
+        var leader = client.Topics.Image.Broker(LeaderOf(at));
+        return (topic?.Id, topic?.Partitions[at.Partition].LeaderEpoch, leader?.Epoch);
     }
 
     private NodeId LeaderOf(TopicPartition at) =>

@@ -11,6 +11,7 @@ namespace Testbed.Sim.Workloads;
 internal sealed class CarelessShareSession(ShareClient client, ClusterClient connections, string member)
 {
     private readonly Prng _random = client.Random;
+    private readonly string _group = client.Random.Chance(1, 5) ? client.Plan.IdleGroup : client.Plan.Group;
     private readonly Dictionary<NodeId, int> _epochs = [];
     private readonly List<(Uuid Topic, int Index, List<ShareFetchResponseAcquiredRecords> Ranges)> _held = [];
 
@@ -77,7 +78,7 @@ internal sealed class CarelessShareSession(ShareClient client, ClusterClient con
         };
         return new ShareFetchRequest
         {
-            GroupId = client.Slips(3) ? client.OneOf(null, "", client.PlainGroup) : client.Plan.Group,
+            GroupId = client.Slips(3) ? client.OneOf(null, "", client.PlainGroup) : _group,
             MemberId = client.Slips(3) ? client.OneOf(null, "", new string('m', 40)) : member,
             ShareSessionEpoch = client.Slips() ? client.OneOf(0, -1, -1, -2, epoch - 1, epoch + 1) : epoch,
             MaxWaitMs = scale * client.OneOf(0, 50, 300),

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
@@ -17,6 +18,7 @@ internal sealed class ShareAdminProgram(ShareClient client, ShareAdminPlan plan)
     private readonly Prng _random = client.Random;
     private readonly Admin _admin = new(client.Cluster);
     private readonly CoordinatorLink _link = new(client.Cluster, plan.Group);
+    private readonly CoordinatorLink _idleLink = new(client.Cluster, plan.IdleGroup);
     private readonly ShareStateProbes _probes = new(client);
     private readonly Producer _producer = new(
         client.Cluster,
@@ -31,18 +33,22 @@ internal sealed class ShareAdminProgram(ShareClient client, ShareAdminPlan plan)
 
         while (client.IsWorkTime)
         {
-            var group = client.Slips() ? client.OneOf("", client.PlainGroup, client.PlainGroup) : plan.Group;
-            var link = group == plan.Group ? _link : new CoordinatorLink(client.Cluster, group);
-            await (_random.Below(client.IsBreak ? 28 : 20) switch
+            var usual = client.IsBreak || _random.Chance(3, 5) ? _link : _idleLink;
+            var link = client.Slips()
+                ? new CoordinatorLink(client.Cluster, client.OneOf("", client.PlainGroup, client.PlainGroup))
+                : usual;
+            await (_random.Below(client.IsBreak || link == _idleLink ? 28 : 20) switch
             {
                 < 5 => RunErrand(),
                 < 10 => _probes.Step(),
+                10 => List(),
                 < 12 => Describe(link),
                 < 15 => DescribeOffsets(link),
                 15 => Reconfigure(),
                 16 => Mistake(),
                 17 or 20 or 21 => DeleteOffsets(link),
-                18 or 22 => Delete(_link),
+                18 or 22 => Delete(usual),
+                23 => Visit(),
                 _ => Reset(link),
             });
             await client.Pause();
@@ -97,43 +103,75 @@ internal sealed class ShareAdminProgram(ShareClient client, ShareAdminPlan plan)
 
     private async EngineTask DescribeOffsets(CoordinatorLink link)
     {
-        var group = new DescribeShareGroupOffsetsRequestGroup
+        string[] ids = client.Slips() ? [link.GroupId, client.PlainGroup] : [link.GroupId];
+        var groups = ids.Select(id => new DescribeShareGroupOffsetsRequestGroup
         {
-            GroupId = link.GroupId,
-            Topics =
-                _random.Chance(1, 2) ? null : [new() { TopicName = client.AnyTopic(), Partitions = [0, 1] }],
-        };
+            GroupId = id,
+            Topics = _random.Chance(1, 2) ? null : Some<DescribeShareGroupOffsetsRequestTopic>(
+                () => new() { TopicName = client.AnyTopic(), Partitions = [0, .. Some(AnyIndex)] }),
+        });
         await client.Ask<DescribeShareGroupOffsetsResponse>(
             link,
-            new DescribeShareGroupOffsetsRequest { Groups = [group] },
+            new DescribeShareGroupOffsetsRequest { Groups = [.. groups] },
             static it => it.Groups[0].ErrorCode);
     }
 
     private async EngineTask Reset(CoordinatorLink link)
     {
-        var (topic, index) = (client.AnyTopic(), client.Slips() ? -1 : _random.Below(3) / 2);
-        var end = client.Context.Expected.ReadableEnd(new(topic, 0))?.Value ?? 0;
-        var start = client.Slips() ? client.OneOf(-2, -1, 0, end + 5) : long.Max(0, end - _random.Below(40));
-        var partition =
-            new AlterShareGroupOffsetsRequestPartition { PartitionIndex = index, StartOffset = start };
         var request = new AlterShareGroupOffsetsRequest
         {
             GroupId = link.GroupId,
-            Topics = [new() { TopicName = topic, Partitions = [partition] }],
+            Topics = Some(client.AnyTopic).ConvertAll(topic => new AlterShareGroupOffsetsRequestTopic
+            {
+                TopicName = topic,
+                Partitions = Some<AlterShareGroupOffsetsRequestPartition>(
+                    () => new() { PartitionIndex = AnyIndex(), StartOffset = AnyStart(topic) }),
+            }),
         };
         if (await client.Ask<AlterShareGroupOffsetsResponse>(link, request, static it => it.ErrorCode)
-            is { Responses: [{ Partitions: [{ ErrorCode: ErrorCode.None }] }] })
+            is { Responses: [{ Partitions: [{ ErrorCode: ErrorCode.None }, ..] }, ..] })
         {
             client.Context.Shard.Trace.Mark("client.share-offsets-reset");
         }
     }
+
+    private List<T> Some<T>(Func<T> draw) => _random.Chance(2, 3) ? [draw()] : [draw(), draw()];
+
+    private int AnyIndex() => client.Slips() ? client.OneOf(-1, 9) : _random.Below(3) / 2;
+
+    private long AnyStart(string topic)
+    {
+        var end = client.Context.Expected.ReadableEnd(new(topic, 0))?.Value ?? 0;
+        return client.Slips() ? client.OneOf(-2, -1, 0, end + 5) : long.Max(0, end - _random.Below(40));
+    }
+
+    /// <summary>
+    /// Joins the idle group and leaves it, while the group still initializes its partitions.
+    /// </summary>
+    private async EngineTask Visit()
+    {
+        foreach (var epoch in new[] { 0, -1 })
+        {
+            var request = new ShareGroupHeartbeatRequest
+            {
+                GroupId = plan.IdleGroup,
+                MemberId = "visitor",
+                MemberEpoch = epoch,
+                SubscribedTopicNames = [plan.Topic, SharePlan.Errands],
+            };
+            await client.Ask<ShareGroupHeartbeatResponse>(_idleLink, request, static it => it.ErrorCode);
+        }
+    }
+
+    private async EngineTask List() =>
+        await client.Ask<ListGroupsResponse>(_link, GroupFilters.Draw(_random, 5), static it => it.ErrorCode);
 
     private async EngineTask DeleteOffsets(CoordinatorLink link)
     {
         var request = new DeleteShareGroupOffsetsRequest
         {
             GroupId = link.GroupId,
-            Topics = [new() { TopicName = client.AnyTopic() }],
+            Topics = Some<DeleteShareGroupOffsetsRequestTopic>(() => new() { TopicName = client.AnyTopic() }),
         };
         await client.Ask<DeleteShareGroupOffsetsResponse>(link, request, static it => it.ErrorCode);
     }

@@ -57,6 +57,23 @@ public sealed class ConfluentRecordTests
     }
 
     [Fact]
+    public void The_first_schema_keeps_its_id_also_when_an_import_restores_it()
+    {
+        _bench.Play("""
+            POST /subjects/a/versions {'schema':'x:t'} => 200 'id':1
+            DELETE /subjects/a => 200
+            """, new NodeId(1));
+        _bench.Foreign("b", "'id':1,'schema':'y:t'");
+        _bench.Play("""
+            PUT /mode {'mode':'IMPORT'} => 200
+            POST /subjects/a/versions {'schema':'x:t','id':1,'version':1} => 200
+            """, new NodeId(1));
+        _bench.Compact();
+
+        _bench.Play("GET /schemas/ids/1 => 200 x:t", new NodeId(2));
+    }
+
+    [Fact]
     public void A_schema_with_two_ids_is_registered_with_the_later_one()
     {
         _bench.Foreign("a", "'id':7,'schema':'x:t'");

@@ -6,7 +6,7 @@ using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Registry;
 using Testbed.Sim;
-using Testbed.Sim.Workloads;
+using Testbed.Sim.Oracles;
 using Testbed.Tests.Sim.Clusters;
 using Testbed.Wire;
 using Xunit;

@@ -18,10 +18,13 @@ internal sealed class GroupCoordinatorModel(SimShard shard, IReadOnlyList<string
     private readonly OrderedDictionary<string, GroupModel> _models = new(StringComparer.Ordinal);
     private readonly List<ExpectedReply> _replies = [];
     private readonly List<(Exchange Exchange, GroupCall Call)> _unserved = [];
-    private readonly List<TransactionalCommit> _commits = [];
+    private readonly TransactionalCommits _commits = new();
+    private readonly List<GroupPartition> _loaded = [];
+    private (Exchange Exchange, ListGroupsRequest Request)? _listing;
 
     public void OnLoaded(NodeContext node, GroupPartition host)
     {
+        _loaded.Add(host);
         foreach (var id in ids.Where(id => CoordinatorTerm.Stores(node, host.Partition, id)))
         {
             _models[id] = new GroupModel(id, new(shard, node, host.Partition, host, $"group {id}"), host);
@@ -34,7 +37,11 @@ internal sealed class GroupCoordinatorModel(SimShard shard, IReadOnlyList<string
         _replies.ForEach(static reply => reply.CheckNotForgotten());
         if (request is TxnOffsetCommitRequest commit && Serving(commit.GroupId) is { } target)
         {
-            _commits.Add(new TransactionalCommit(exchange, commit, target));
+            _commits.OnRequest(exchange, commit, target);
+        }
+        if (request is ListGroupsRequest listing && exchange.Access.Covers(AclResource.Cluster))
+        {
+            _listing = (exchange, listing);
         }
         var calls = request is ListGroupsRequest list
             ? ids.Select(id => GroupCall.Listing(list, id))
@@ -58,7 +65,7 @@ internal sealed class GroupCoordinatorModel(SimShard shard, IReadOnlyList<string
         foreach (var reply in _replies.FindAll(reply => reply.Exchange == exchange))
         {
             _models[reply.Call.Group].OnRequest(reply);
-            _commits.ForEach(commit => commit.OnChanged(_models[reply.Call.Group]));
+            _commits.OnChanged(_models[reply.Call.Group]);
         }
         JudgeAnswered();
     }
@@ -80,10 +87,14 @@ internal sealed class GroupCoordinatorModel(SimShard shard, IReadOnlyList<string
             shard.World.Fail(new BrokenPromise(KnownBeforeTold.PromiseId, words), shard.Id.Node);
         }
         _unserved.RemoveAll(one => one.Exchange == exchange);
-        if (_commits.Find(one => one.Exchange == exchange) is { } commit)
+        _commits.OnResponse(exchange, response);
+        if (_listing is var (asked, request) && asked == exchange && response is ListGroupsResponse told)
         {
-            _commits.Remove(commit);
-            commit.Judge((TxnOffsetCommitResponse)response);
+            _loaded.RemoveAll(static it => it.IsClosed);
+            if (GroupListing.Problem(shard, _loaded, request, told) is { } problem)
+            {
+                shard.World.Fail(new BrokenPromise(ModelGroup.Contract, problem), shard.Id.Node);
+            }
         }
     }
 
@@ -94,7 +105,7 @@ internal sealed class GroupCoordinatorModel(SimShard shard, IReadOnlyList<string
             if (model.Host == host && (group ?? id) == id && !model.Term.IsOver)
             {
                 model.OnStep(cause);
-                _commits.ForEach(commit => commit.OnChanged(model));
+                _commits.OnChanged(model);
             }
         }
         JudgeAnswered();
@@ -111,10 +122,7 @@ internal sealed class GroupCoordinatorModel(SimShard shard, IReadOnlyList<string
             return;
         }
         written.OnWrite(records, isTransactional: !producer.IsNone);
-        if (!producer.IsNone && _commits.FindAll(one => one.TryClaim(written, producer, records)) is [])
-        {
-            written.Term.Fail(ModelGroup.Contract, $"no valid request explains the offsets of {producer}");
-        }
+        _commits.OnWrite(written, producer, records);
     }
 
     private GroupModel? Serving(string group) =>

@@ -13,7 +13,7 @@ namespace Testbed.Sim.Oracles;
 /// Follows one group during one term. After each step of the coordinator, the model takes the same step, and
 /// both must have the same state. The model adopts only the coordinator's free choices, such as member ids.
 /// </summary>
-internal sealed class GroupModel
+internal sealed class GroupModel : ICommittingGroup
 {
     /// <summary>A blocked coordinator retries its timers at this interval.</summary>
     private const long BlockedRetryMs = 1_000;
@@ -117,6 +117,9 @@ internal sealed class GroupModel
             }
         }
     }
+
+    public ErrorCode? Admit(TxnOffsetCommitRequest request, OffsetCommits offsets) =>
+        Offsets.Admit(request.MemberId, request.GroupInstanceId, request.GenerationIdOrMemberEpoch, offsets);
 
     public void Join(ModelMember asked, string protocolType, ExpectedReply reply)
     {

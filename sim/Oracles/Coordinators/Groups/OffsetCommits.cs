@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
@@ -16,6 +17,25 @@ internal sealed class OffsetCommits(CoordinatorTerm term, bool isById)
 
     /// <summary>The valid offsets. The last duplicate wins.</summary>
     public SortedDictionary<TopicPartition, CommittedOffset> Valid { get; } = [];
+
+    public static OffsetCommits Of(CoordinatorTerm term, OffsetCommitRequest request, short version)
+    {
+        var offsets = new OffsetCommits(term, isById: version >= 10);
+        var expiresMs = request.RetentionTimeMs < 0 ? -1
+            : (long)Int128.Min((Int128)term.WallMs + request.RetentionTimeMs, long.MaxValue);
+        foreach (var topic in request.Topics)
+        {
+            foreach (var it in topic.Partitions)
+            {
+                var timeMs = it.CommitTimestamp < 0 ? term.WallMs : it.CommitTimestamp;
+                var offset = new CommittedOffset(
+                    it.CommittedOffset, it.CommittedLeaderEpoch, it.CommittedMetadata
+                        ?? "", timeMs, topic.TopicId);
+                offsets.Add(topic.Name, it.PartitionIndex, offset with { ExpiresMs = expiresMs });
+            }
+        }
+        return offsets;
+    }
 
     public static IEnumerable<ErrorCode> ErrorsOf(OffsetCommitResponse response) =>
         response.Topics.SelectMany(static topic => topic.Partitions, static (_, one) => one.ErrorCode);

@@ -49,7 +49,8 @@ internal sealed class OffsetContract(ModelGroup group, TargetContract targets)
 
     public void Commit(OffsetCommitRequest request, ExpectedReply reply)
     {
-        var (offsets, member) = (OffsetsOf(request, reply.Version), group.Find(request.MemberId));
+        var offsets = OffsetCommits.Of(Term, request, reply.Version);
+        var member = group.Find(request.MemberId);
         var error =
             Admit(request.MemberId, request.GroupInstanceId, request.GenerationIdOrMemberEpoch, offsets);
         if (error == ErrorCode.None && member is not null && !group.IsConsumer)
@@ -170,23 +171,4 @@ internal sealed class OffsetContract(ModelGroup group, TargetContract targets)
     private bool IsSubscribed(string topic) => group.Members.Exists(one => group.IsConsumer
         ? targets.TopicsOf(one).Contains(topic)
         : group.ProtocolType != ModelGroup.Consumer || one.Subscription?.Topics.Contains(topic) != false);
-
-    private OffsetCommits OffsetsOf(OffsetCommitRequest request, short version)
-    {
-        var offsets = new OffsetCommits(Term, isById: version >= 10);
-        var expiresMs = request.RetentionTimeMs < 0 ? -1
-            : (long)Int128.Min((Int128)Term.WallMs + request.RetentionTimeMs, long.MaxValue);
-        foreach (var topic in request.Topics)
-        {
-            foreach (var it in topic.Partitions)
-            {
-                var timeMs = it.CommitTimestamp < 0 ? Term.WallMs : it.CommitTimestamp;
-                var offset = new CommittedOffset(
-                    it.CommittedOffset, it.CommittedLeaderEpoch, it.CommittedMetadata
-                        ?? "", timeMs, topic.TopicId);
-                offsets.Add(topic.Name, it.PartitionIndex, offset with { ExpiresMs = expiresMs });
-            }
-        }
-        return offsets;
-    }
 }

@@ -18,11 +18,11 @@ internal sealed class TransactionalCommit
     private readonly TxnOffsetCommitRequest _request;
     private readonly OffsetCommits _offsets;
     private readonly SortedSet<TopicPartition> _unwritten;
-    private readonly List<ErrorCode> _verdicts = [];    // on the sender, since the request arrived
+    private readonly List<ErrorCode?> _verdicts = [];    // on the sender, since the request arrived
     private CoordinatorTerm _term;
     private Offset _end;
 
-    public TransactionalCommit(Exchange exchange, TxnOffsetCommitRequest request, GroupModel model)
+    public TransactionalCommit(Exchange exchange, TxnOffsetCommitRequest request, ICommittingGroup model)
     {
         (Exchange, _request, _term) = (exchange, request, model.Term);
         _offsets = new OffsetCommits(_term, isById: exchange.Version >= 6);
@@ -38,7 +38,7 @@ internal sealed class TransactionalCommit
 
     public Exchange Exchange { get; }
 
-    public void OnChanged(GroupModel model)
+    public void OnChanged(ICommittingGroup model)
     {
         if (model.Id != _request.GroupId)
         {
@@ -47,22 +47,21 @@ internal sealed class TransactionalCommit
         // Producers from before KIP-447 name no member.
         var error = _request is { MemberId: "", GroupInstanceId: null, GenerationIdOrMemberEpoch: < 0 }
             ? ErrorCode.None
-            : model.Offsets.Admit(
-                _request.MemberId, _request.GroupInstanceId, _request.GenerationIdOrMemberEpoch, _offsets);
+            : model.Admit(_request, _offsets);
         var isTooNew =
             error is ErrorCode.StaleMemberEpoch or ErrorCode.GroupIdNotFound && Exchange.Version < 6;
         _verdicts.Add(isTooNew ? ErrorCode.IllegalGeneration : error);
     }
 
     /// <summary>Returns true if this request may have written the records.</summary>
-    public bool TryClaim(GroupModel model, ProducerStamp producer, IReadOnlyList<GroupRecord> records)
+    public bool TryClaim(ICommittingGroup model, ProducerStamp producer, IReadOnlyList<GroupRecord> records)
     {
         var written = records.Select(static it => KeyValuePair.Create(
             new TopicPartition(((OffsetCommitKey)it.Key).Topic, ((OffsetCommitKey)it.Key).Partition),
             OffsetRecords.Read((OffsetCommitValue)it.Value!))).ToList();
         var isOwn = model.Id == _request.GroupId
             && producer == new ProducerStamp(_request.ProducerId, _request.ProducerEpoch)
-            && _verdicts[^1] == ErrorCode.None
+            && _verdicts[^1] is ErrorCode.None or null
             && written.TrueForAll(one => _offsets.Valid.Contains(one));
         if (isOwn && _unwritten.Count > 0)
         {
@@ -88,7 +87,7 @@ internal sealed class TransactionalCommit
             ErrorCode.InvalidTxnState => Exchange.Version < 4,
             ErrorCode.TransactionAbortable => Exchange.Version >= 4,
             ErrorCode.ConcurrentTransactions => Exchange.Version >= 5,
-            _ => CoordinatorTerm.IsUnavailable(error) || _verdicts.Contains(error),
+            _ => CoordinatorTerm.IsUnavailable(error) || _verdicts.Exists(it => (it ?? error) == error),
         };
         _term.Require(ModelGroup.Contract, isRight, $"the error {error} fits neither the group nor its log");
     }

@@ -2,7 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Node.Coordinators;
+using Testbed.Node.Groups;
 using Testbed.Node.Requests;
+using Testbed.Node.Transactions;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -13,6 +15,7 @@ internal sealed class StreamsCoordinatorModel(SimShard shard, IReadOnlyList<stri
 {
     private readonly SortedDictionary<string, StreamsModel> _models = new(StringComparer.Ordinal);
     private readonly List<(IRequest Request, ExpectedReply Reply)> _open = [];
+    private readonly TransactionalCommits _commits = new();
 
     public void OnLoaded(NodeContext node, GroupPartition host)
     {
@@ -25,6 +28,11 @@ internal sealed class StreamsCoordinatorModel(SimShard shard, IReadOnlyList<stri
 
     public void OnRequest(Exchange exchange, IRequest request)
     {
+        if (request is TxnOffsetCommitRequest commit
+            && _models.GetValueOrDefault(commit.GroupId) is { Term.IsOver: false } target)
+        {
+            _commits.OnRequest(exchange, commit, target);
+        }
         foreach (var call in _models.Count == 0 ? [] : CallsOf(request, exchange.Version))
         {
             if (_models.GetValueOrDefault(call.Group) is { Term.IsOver: false } model
@@ -40,6 +48,7 @@ internal sealed class StreamsCoordinatorModel(SimShard shard, IReadOnlyList<stri
         foreach (var (request, reply) in _open.FindAll(it => it.Reply.Exchange == exchange))
         {
             _models[reply.Call.Group].OnRequest(request, reply);
+            _commits.OnChanged(_models[reply.Call.Group]);
         }
         _open.RemoveAll(it => it.Reply.Exchange == exchange && !it.Reply.IsExpected);
         JudgeAnswered();
@@ -48,6 +57,7 @@ internal sealed class StreamsCoordinatorModel(SimShard shard, IReadOnlyList<stri
     public void OnResponse(Exchange exchange, IResponse response)
     {
         _open.FindAll(it => it.Reply.Exchange == exchange).ForEach(it => it.Reply.Response = response);
+        _commits.OnResponse(exchange, response);
         JudgeAnswered();
     }
 
@@ -59,12 +69,22 @@ internal sealed class StreamsCoordinatorModel(SimShard shard, IReadOnlyList<stri
             if (cause != GroupCause.WriteEnded && (group ?? id) == id)
             {
                 model.OnStep(cause);
+                _commits.OnChanged(model);
             }
         }
     }
 
-    public void OnWrite(GroupPartition host, int records) =>
-        _models.Values.Where(it => it.Host == host).ToList().ForEach(it => it.Term.OnQueued(records));
+    public void OnWrite(GroupPartition host, IReadOnlyList<GroupRecord> records, ProducerStamp producer)
+    {
+        foreach (var model in _models.Values.Where(it => it.Host == host))
+        {
+            model.Term.OnQueued(records.Count);
+            if (GroupRecord.GroupOf(records[0].Key) == model.Id)
+            {
+                _commits.OnWrite(model, producer, records);
+            }
+        }
+    }
 
     private static IEnumerable<GroupCall> CallsOf(IRequest request, short version) => request switch
     {

@@ -11,7 +11,7 @@ namespace Testbed.Sim.Oracles;
 /// Follows the id of a streams group during one term. While a group of another type has the id, the model
 /// checks only the requests of streams groups.
 /// </summary>
-internal sealed class StreamsModel
+internal sealed class StreamsModel : ICommittingGroup
 {
     private readonly string _id;
     private readonly StreamsContract _group;
@@ -31,6 +31,8 @@ internal sealed class StreamsModel
         Compare(ModelGroup.Contract);
     }
 
+    public string Id => _id;
+
     public CoordinatorTerm Term { get; }
 
     public GroupPartition Host { get; }
@@ -43,6 +45,9 @@ internal sealed class StreamsModel
     public void OnRequest(IRequest request, ExpectedReply reply)
     {
         Term.Step = reply.Name;
+        var kept = new SortedDictionary<TopicPartition, CommittedOffset>();
+        _committed.ForEach(it => kept.Add(it.Key, it.Value));
+        var isFollowed = _group.State is not null || request is StreamsGroupHeartbeatRequest;
         switch (request)
         {
             case StreamsGroupHeartbeatRequest beat:
@@ -52,11 +57,19 @@ internal sealed class StreamsModel
                 reply.Expect(_admission.IsEnabled ? ErrorCode.GroupIdNotFound : ErrorCode.UnsupportedVersion);
                 break;
             case var _ when _group.State is { } state:
-                Serve(request, reply, isEmpty: state.Members is []);
+                Serve(request, reply, kept, isEmpty: state.Members is []);
                 break;
         }
         Compare(ModelGroup.Contract);
+        if (isFollowed)
+        {
+            Term.SameItems(ModelGroup.Contract, "the offsets", kept, _committed);
+        }
     }
+
+    public ErrorCode? Admit(TxnOffsetCommitRequest request, OffsetCommits offsets) => _group.State is null
+        ? null
+        : _offsets.Admit(request.MemberId, request.GenerationIdOrMemberEpoch, knowsEpochs: true, offsets);
 
     public void OnStep(GroupCause cause)
     {
@@ -85,7 +98,11 @@ internal sealed class StreamsModel
         CheckTimer();
     }
 
-    private void Serve(IRequest request, ExpectedReply reply, bool isEmpty)
+    private void Serve(
+        IRequest request,
+        ExpectedReply reply,
+        SortedDictionary<TopicPartition, CommittedOffset> kept,
+        bool isEmpty)
     {
         switch (request)
         {
@@ -95,17 +112,18 @@ internal sealed class StreamsModel
                     told => check(told.Groups.Find(it => it.GroupId == _id)!));
                 break;
             case OffsetCommitRequest commit:
-                _offsets.Commit(commit, reply);
+                _offsets.Commit(commit, reply, kept);
                 break;
             case OffsetFetchRequest fetch:
                 reply.Expect(_offsets.Fetch(fetch.Groups.Find(it => it.GroupId == _id)));
                 break;
             case OffsetDeleteRequest delete:
-                reply.ExpectCommitted(_offsets.Delete(delete));
+                reply.ExpectCommitted(_offsets.Delete(delete, kept));
                 break;
             case DeleteGroupsRequest when isEmpty:
                 reply.ExpectCommitted(ErrorCode.None);
                 _group.State = null;
+                kept.Clear();
                 break;
             case DeleteGroupsRequest:
                 reply.Expect(ErrorCode.NonEmptyGroup);

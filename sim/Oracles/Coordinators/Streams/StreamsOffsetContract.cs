@@ -13,14 +13,15 @@ internal sealed class StreamsOffsetContract(StreamsContract group, CoordinatorTe
 {
     private const short FirstVersionWithEpochs = 9;
 
-    public void Commit(OffsetCommitRequest request, ExpectedReply reply)
+    public void Commit(
+        OffsetCommitRequest request, ExpectedReply reply, IDictionary<TopicPartition, CommittedOffset> kept)
     {
-        var offsets = new OffsetCommits(term, isById: reply.Version >= 10);
-        request.Topics.ForEach(topic => topic.Partitions.ForEach(it => offsets.Add(
-            topic.Name, it.PartitionIndex, new(0, 0, it.CommittedMetadata ?? "", 0, topic.TopicId))));
-        var error = Admit(request, reply.Version, offsets);
+        var offsets = OffsetCommits.Of(term, request, reply.Version);
+        var knowsEpochs = reply.Version >= FirstVersionWithEpochs;
+        var error = Admit(request.MemberId, request.GenerationIdOrMemberEpoch, knowsEpochs, offsets);
         if (error == ErrorCode.None && offsets.Valid.Count > 0)
         {
+            offsets.Valid.ToList().ForEach(it => kept[it.Key] = it.Value);
             reply.ExpectCommitted(error);
         }
         else
@@ -35,13 +36,18 @@ internal sealed class StreamsOffsetContract(StreamsContract group, CoordinatorTe
         : member.Holding.Epoch != asked.MemberEpoch ? ErrorCode.StaleMemberEpoch
         : ErrorCode.None;
 
-    public Action<OffsetDeleteResponse> Delete(OffsetDeleteRequest request)
+    public Action<OffsetDeleteResponse> Delete(
+        OffsetDeleteRequest request, IDictionary<TopicPartition, CommittedOffset> kept)
     {
         var world = group.World;
         var errors = request.Topics.SelectMany(static it => it.Partitions, (topic, it) =>
             it.PartitionIndex >= world.PartitionsOf(topic.Name) ? ErrorCode.UnknownTopicOrPartition
             : IsRead(topic.Name, world) ? ErrorCode.GroupSubscribedToTopic
             : ErrorCode.None).ToList();
+        var asked = request.Topics.SelectMany(
+            static it => it.Partitions,
+            static (topic, it) => new TopicPartition(topic.Name, it.PartitionIndex));
+        asked.Where((_, i) => errors[i] == ErrorCode.None).ToList().ForEach(it => kept.Remove(it));
         return told => term.SameItems(
             ModelGroup.Contract, "the errors",
             errors, told.Topics.SelectMany(static it => it.Partitions, static (_, it) => it.ErrorCode));
@@ -60,10 +66,9 @@ internal sealed class StreamsOffsetContract(StreamsContract group, CoordinatorTe
         group.State = kept is [] && state.Members is [] ? null : state;
     }
 
-    private ErrorCode Admit(OffsetCommitRequest request, short version, OffsetCommits offsets)
+    public ErrorCode Admit(string memberId, int epoch, bool knowsEpochs, OffsetCommits offsets)
     {
-        var epoch = request.GenerationIdOrMemberEpoch;
-        if (group.State!.Find(request.MemberId) is not { Holding: var holding })
+        if (group.State!.Find(memberId) is not { Holding: var holding })
         {
             return epoch < 0 && group.State.Members is [] ? ErrorCode.None : ErrorCode.UnknownMemberId;
         }
@@ -73,7 +78,7 @@ internal sealed class StreamsOffsetContract(StreamsContract group, CoordinatorTe
             where !task.Key.IsStandby && task.Value <= epoch
             from topic in world.InputsOf(task.Key.Subtopology)
             select new TopicPartition(topic, task.Key.Partition);
-        return version < FirstVersionWithEpochs ? ErrorCode.UnsupportedVersion
+        return !knowsEpochs ? ErrorCode.UnsupportedVersion
             : epoch > holding.Epoch || (epoch < holding.Epoch && offsets.Valid.Keys.Except(owned).Any())
                 ? ErrorCode.StaleMemberEpoch
             : ErrorCode.None;

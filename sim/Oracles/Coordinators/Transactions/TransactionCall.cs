@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Coordinators;
@@ -16,6 +17,13 @@ namespace Testbed.Sim.Oracles;
 internal sealed record TransactionCall(
     string Id, Func<TransactionContract, TransactionVerdict> Rule, Func<IResponse, ErrorCode> ErrorOf)
 {
+    /// <summary>The names of the states that Kafka knows.</summary>
+    public static ImmutableArray<string> States { get; } =
+    [
+        "Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort", "Dead",
+        "PrepareEpochFence",
+    ];
+
     /// <summary>Whether a successful response describes this state.</summary>
     public Func<IResponse, TransactionEntry?, bool> Describes { get; private init; } = static (_, _) => true;
 

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Models.Histories;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Requests;
 using Testbed.Node.Transactions;
@@ -16,9 +17,11 @@ internal sealed class TransactionCoordinatorModel(SimShard shard, IReadOnlyList<
 {
     private readonly OrderedDictionary<string, TransactionalIdModel> _models = new(StringComparer.Ordinal);
     private readonly List<(Exchange Exchange, Action<IResponse> Check)> _open = [];
+    private readonly List<TransactionPartition> _loaded = [];
 
     public void OnLoaded(NodeContext node, TransactionPartition host, Instant began)
     {
+        _loaded.Add(host);
         foreach (var id in ids.Where(id => CoordinatorTerm.Stores(node, host.Partition, id)))
         {
             var term = new CoordinatorTerm(shard, node, host.Partition, host, $"transactional id {id}");
@@ -28,6 +31,10 @@ internal sealed class TransactionCoordinatorModel(SimShard shard, IReadOnlyList<
 
     public void OnRequest(Exchange exchange, IRequest request)
     {
+        if (request is ListTransactionsRequest listing)
+        {
+            _open.Add((exchange, Completeness(listing)));
+        }
         foreach (var (id, model) in _models.Where(static one => !one.Value.Term.IsOver))
         {
             var calls = TransactionCall.Of(request, exchange.Version, model.Term);
@@ -75,6 +82,32 @@ internal sealed class TransactionCoordinatorModel(SimShard shard, IReadOnlyList<
             model.Term.Step = "Cleanup";
             model.OnCleanup(isOfTimeouts);
         }
+    }
+
+    /// <summary>A broker lists nothing while it loads a partition, because the list would lack ids.</summary>
+    private Action<IResponse> Completeness(ListTransactionsRequest list)
+    {
+        _loaded.RemoveAll(static it => it.IsClosed);
+        var isLoading = CoordinatorTerm.IsLoading(shard, TransactionCoordinator.Topic, _loaded.Count);
+        var isInvalid = SamplePatterns.Invalid.Contains(list.TransactionalIdPattern ?? "");
+        var unknown = list.StateFilters.Except(TransactionCall.States);
+        return response =>
+        {
+            var told = (ListTransactionsResponse)response;
+            var isRight = told.ErrorCode switch
+            {
+                ErrorCode.CoordinatorLoadInProgress => isLoading != false,
+                ErrorCode.InvalidRegularExpression => isInvalid,
+                ErrorCode.None =>
+                    isLoading != true && !isInvalid && unknown.SequenceEqual(told.UnknownStateFilters),
+                var other => CoordinatorTerm.IsUnavailable(other),
+            };
+            if (!isRight)
+            {
+                var words = $"ListTransactions wrongly gets {told.ErrorCode}, or wrong unknown states";
+                shard.World.Fail(new BrokenPromise(TransactionalIdModel.Contract, words), shard.Id.Node);
+            }
+        };
     }
 
     private static Action<IResponse> Listing(
