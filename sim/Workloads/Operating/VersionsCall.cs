@@ -16,6 +16,7 @@ namespace Testbed.Sim.Workloads;
 /// </summary>
 internal sealed class VersionsCall(AdminLine line)
 {
+    private const string PromiseId = "C11";
     private const string Metadata = MetadataQuorum.Topic;
 
     public async EngineTask Send()
@@ -31,11 +32,11 @@ internal sealed class VersionsCall(AdminLine line)
             expected = isSame ? ErrorCode.None : ErrorCode.RebootstrapRequired;
         }
         if (await line.SendTo<ApiVersionsResponse>(broker, request, version) is { } told
-            && line.Client.Judges(DescriptionsAreTrue.PromiseId, line.Client.Expected.ExcuseFor(Metadata))
+            && line.Client.Judges(PromiseId, line.Client.Expected.ExcuseFor(Metadata))
             && Problem(told, expected) is { } problem)
         {
             var words = $"broker {broker}'s response to ApiVersions version {version} {problem}";
-            line.Client.Check(new BrokenPromise(DescriptionsAreTrue.PromiseId, words));
+            line.Client.Check(new BrokenPromise(PromiseId, words));
         }
     }
 

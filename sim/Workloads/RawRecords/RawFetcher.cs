@@ -1,7 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
-using Testbed.Sim.Oracles;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -36,8 +35,12 @@ internal sealed class RawFetcher(RawTopic topic)
         var isMixed = !isWrong && request.SessionEpoch > 0 && _version >= 12 && random.Chance(1, 20);
         var version = isMixed ? OtherNaming(_version) : _version;
         var response = await topic.Send<FetchResponse>(_broker, request, version);
-        var expected = Answer.FirstOf(
-            (isWrong, ErrorCode.InvalidFetchSessionEpoch), (isMixed, ErrorCode.FetchSessionTopicIdError));
+        var expected = (isWrong, isMixed) switch
+        {
+            (true, _) => ErrorCode.InvalidFetchSessionEpoch,
+            (_, true) => ErrorCode.FetchSessionTopicIdError,
+            _ => ErrorCode.None,
+        };
         var isLost = request.SessionEpoch > 0 && response?.ErrorCode == ErrorCode.FetchSessionIdNotFound;
         if (response is not null && response.ErrorCode != expected && !isLost)
         {
