@@ -11,7 +11,7 @@ internal sealed class ModelMetadata(ImmutableSortedDictionary<string, string> en
 {
     public const string VersionProperty = "confluent:version";
 
-    // The first letter of an entry's key gives its kind, in the order of Confluent's hash.
+    // The first letter of an entry's key gives its kind.
     private const char Tag = 'a';
     private const char Property = 'b';
     private const char Sensitive = 'c';
@@ -19,8 +19,6 @@ internal sealed class ModelMetadata(ImmutableSortedDictionary<string, string> en
     private readonly ImmutableSortedDictionary<string, string> _entries = entries;
 
     public bool IsEmpty => _entries.IsEmpty;
-
-    public string HashedText => string.Concat(_entries.Select(static it => it.Key[1..] + it.Value));
 
     public string? this[string property] => _entries.Find(Property + property);
 
