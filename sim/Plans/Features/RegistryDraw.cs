@@ -19,7 +19,7 @@ internal static class RegistryDraw
     public static ImmutableArray<RequiredMark> Marks { get; } =
     [
         new("registry-race-lost", 500), new("client.schema-deleted", 500), new("registry-reloaded", 1_000),
-        new("registry-outcome-unknown", 1_000), new("registry-leader-unconfirmed", 2_000),
+        new("registry-outcome-unknown", 3_000), new("registry-leader-unconfirmed", 2_000),
     ];
 
     public static Plan AddTo(Plan plan, Prng random)
