@@ -98,7 +98,10 @@ internal sealed class ProgramLifetime(ProgramProcess process)
         var key =
             (ConsoleCancelEventArgs)RuntimeHelpers.GetUninitializedObject(typeof(ConsoleCancelEventArgs));
         Signals.FindAll(one => one.Signal == signal.Signal).ForEach(one => one.Handler(signal));
-        (isTerminated ? null : CancelKeyPress)?.Invoke(null, key);
+        if (!isTerminated)
+        {
+            CancelKeyPress?.Invoke(null, key);
+        }
         if (!signal.Cancel && !key.Cancel && !_waitsForInput)
         {
             Exit(0);

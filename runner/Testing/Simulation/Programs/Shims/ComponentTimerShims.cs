@@ -46,9 +46,13 @@ internal static class ComponentTimerShims
     {
         var wasEnabled = get_Enabled(timer);
         set_Enabled(timer, wasEnabled && timer.AutoReset);
+        if (!wasEnabled)
+        {
+            return;
+        }
         try
         {
-            (wasEnabled ? Handlers(timer) : null)?.Invoke(timer, new ElapsedEventArgs(ClockShims.get_Now()));
+            Handlers(timer)?.Invoke(timer, new ElapsedEventArgs(ClockShims.get_Now()));
         }
         catch (Exception error) when (error is not RunOverException)
         {
