@@ -1,6 +1,5 @@
 using System;
 using System.Net.Http;
-using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -23,7 +22,7 @@ internal static class HttpShims
         }
         if (value is HttpMessageInvoker invoker)
         {
-            HandlerOf(invoker) = Simulated(HandlerOf(invoker));
+            PrivateFields.SetHandler(invoker, Simulated(PrivateFields.HandlerOf(invoker)));
         }
         return value;
     }
@@ -59,11 +58,11 @@ internal static class HttpShims
 
     private static ClientTimeoutHandler TimeoutOf(HttpClient client)
     {
-        if (HandlerOf(client) is not ClientTimeoutHandler handler)
+        if (PrivateFields.HandlerOf(client) is not ClientTimeoutHandler handler)
         {
-            handler = new ClientTimeoutHandler(HandlerOf(client)) { Timeout = client.Timeout };
+            handler = new ClientTimeoutHandler(PrivateFields.HandlerOf(client)) { Timeout = client.Timeout };
             client.Timeout = Timeout.InfiniteTimeSpan;
-            HandlerOf(client) = handler;
+            PrivateFields.SetHandler(client, handler);
         }
         return handler;
     }
@@ -80,7 +79,4 @@ internal static class HttpShims
             ? new SimulatedHttpHandler(handler)
             : handler;
     }
-
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_handler")]
-    private static extern ref HttpMessageHandler HandlerOf(HttpMessageInvoker invoker);
 }

@@ -172,7 +172,7 @@ internal static class SocketShims
             ? SocketError.Success
             : (task.Exception?.GetBaseException() as SocketException)?.SocketErrorCode
                 ?? SocketError.OperationAborted;
-        typeof(SocketAsyncEventArgs).GetField("_bytesTransferred", Hidden)!
+        PrivateFields.BytesTransferred
             .SetValue(call, task.IsCompletedSuccessfully ? task.GetAwaiter().GetResult() : 0);
     }
 }

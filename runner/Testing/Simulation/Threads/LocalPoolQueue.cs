@@ -1,5 +1,4 @@
 using System;
-using System.Reflection;
 
 namespace Testbed.Testing.Simulation;
 
@@ -9,24 +8,20 @@ namespace Testbed.Testing.Simulation;
 /// </summary>
 internal static class LocalPoolQueue
 {
-    private static readonly FieldInfo? OfThread = Type
-        .GetType("System.Threading.ThreadPoolWorkQueueThreadLocals")
-        ?.GetField("threadLocals");
-
     [ThreadStatic]
     private static object? _hidden;
 
     public static void Hide()
     {
-        _hidden ??= OfThread?.GetValue(null);
-        OfThread?.SetValue(null, null);
+        _hidden ??= PrivateFields.PoolQueue.GetValue(null);
+        PrivateFields.PoolQueue.SetValue(null, null);
     }
 
     public static void Restore()
     {
         if (_hidden is not null)
         {
-            OfThread!.SetValue(null, OfThread.GetValue(null) ?? _hidden);
+            PrivateFields.PoolQueue.SetValue(null, PrivateFields.PoolQueue.GetValue(null) ?? _hidden);
             _hidden = null;
         }
     }

@@ -87,6 +87,7 @@ internal sealed class RuntimeWatcher : EventListener
 
     private static RuntimeWatcher Create()
     {
+        PrivateFields.Check();
         ThreadPool.GetMinThreads(out var workers, out var completionPorts);
         ThreadPool.SetMinThreads(Math.Max(workers, PoolThreadsMin), completionPorts);
         AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) =>

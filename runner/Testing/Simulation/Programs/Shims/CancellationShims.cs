@@ -8,8 +8,7 @@ namespace Testbed.Testing.Simulation;
 [Replaces(typeof(CancellationTokenSource))]
 internal static class CancellationShims
 {
-    private static readonly FieldInfo TimerField =
-        typeof(CancellationTokenSource).GetField("_timer", BindingFlags.Instance | BindingFlags.NonPublic)!;
+    private static FieldInfo TimerField => PrivateFields.CancellationTimer;
 
     public static CancellationTokenSource New(int ms) => New(TimeSpan.FromMilliseconds(ms));
 

@@ -12,13 +12,14 @@ internal static class ComponentTimerShims
 {
     private static readonly ConditionalWeakTable<Timer, ITimer> Running = [];
 
-    public static bool get_Enabled(Timer self) => Running.TryGetValue(self, out _) && !IsDisposed(self);
+    public static bool get_Enabled(Timer self) =>
+        Running.TryGetValue(self, out _) && !PrivateFields.IsDisposed(self);
 
     public static void set_Enabled(Timer self, bool isEnabled)
     {
         if (isEnabled)
         {
-            ObjectDisposedException.ThrowIf(IsDisposed(self), self);
+            ObjectDisposedException.ThrowIf(PrivateFields.IsDisposed(self), self);
             var interval = TimeSpan.FromMilliseconds(Math.Ceiling(self.Interval));
             Running.GetValue(
                 self, _ => ProgramClock.Instance.CreateTimer(_ => Fire(self), null, interval, interval));
@@ -52,7 +53,7 @@ internal static class ComponentTimerShims
         }
         try
         {
-            Handlers(timer)?.Invoke(timer, new ElapsedEventArgs(ClockShims.get_Now()));
+            PrivateFields.HandlersOf(timer)?.Invoke(timer, new ElapsedEventArgs(ClockShims.get_Now()));
         }
         catch (Exception error) when (error is not RunOverException)
         {
@@ -60,10 +61,4 @@ internal static class ComponentTimerShims
                 $"System.Timers.Timer swallowed {error.GetType().Name}: {error.Message}");
         }
     }
-
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_disposed")]
-    private static extern ref bool IsDisposed(Timer timer);
-
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_onIntervalElapsed")]
-    private static extern ref ElapsedEventHandler? Handlers(Timer timer);
 }

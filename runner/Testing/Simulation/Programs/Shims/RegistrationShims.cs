@@ -1,5 +1,4 @@
 using System;
-using System.Reflection;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -41,12 +40,7 @@ internal static class RegistrationShims
         {
             return false;
         }
-        var all = Field(Field(registration, "_node"), "Registrations");
-        return Field(all, "ExecutingCallbackId").Equals(Field(registration, "_id"))
-            && (int)Field(all, "ThreadIDExecutingCallbacks") != Environment.CurrentManagedThreadId;
+        var thread = PrivateFields.ThreadThatRuns(registration);
+        return thread is not null && thread != Environment.CurrentManagedThreadId;
     }
-
-    private static object Field(object owner, string name) => owner.GetType()
-        .GetField(name, BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)!
-        .GetValue(owner)!;
 }

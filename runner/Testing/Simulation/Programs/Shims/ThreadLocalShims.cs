@@ -1,7 +1,5 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Threading;
 
@@ -17,9 +15,7 @@ internal static class ThreadLocalShims
     {
         if (!get_IsValueCreated(self))
         {
-            var field = typeof(ThreadLocal<T>)
-                .GetField("_valueFactory", BindingFlags.Instance | BindingFlags.NonPublic);
-            set_Value(self, field!.GetValue(self) is Func<T> create ? create() : default!);
+            set_Value(self, PrivateFields.FactoryOf(self) is { } create ? create() : default!);
         }
         return ((StrongBox<T>)Threads.Current.Slot(self)!).Value!;
     }
