@@ -67,6 +67,9 @@ public sealed class LogDirectory
     /// <summary>The error message if the directory is offline, otherwise null.</summary>
     public string? OfflineReason { get; private set; }
 
+    /// <summary>Whether <see cref="OfflineReason"/> ends with what the operator must do.</summary>
+    internal bool ReasonHasFix { get; private set; }
+
     public bool IsOffline => OfflineReason is not null;
 
     /// <summary>The segment bytes that recovery has scanned since the node started.</summary>
@@ -108,6 +111,16 @@ public sealed class LogDirectory
             log.GoOffline(reason);
         }
         _listeners.ForEach(listener => listener.OnFailed(this));
+    }
+
+    /// <summary>Takes the directory offline because its disk is full, and adds the fix.</summary>
+    internal void FailAsFull(string cause)
+    {
+        if (!IsOffline)
+        {
+            ReasonHasFix = true;
+            Fail($"{cause}; free space and start the node again");
+        }
     }
 
     /// <summary>

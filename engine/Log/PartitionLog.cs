@@ -355,10 +355,14 @@ public sealed class PartitionLog
     /// <summary>Takes the whole log directory offline after a disk error.</summary>
     internal void OnFailure(IoStatus status)
     {
-        var name = Disk.Name;
-        LogDir.Fail(status == IoStatus.NoSpace
-            ? $"log directory {name} is full; free space and start the node again"
-            : $"writing to log directory {name} failed");
+        if (status == IoStatus.NoSpace)
+        {
+            LogDir.FailAsFull($"log directory {Disk.Name} is full");
+        }
+        else
+        {
+            LogDir.Fail($"writing to log directory {Disk.Name} failed");
+        }
     }
 
     private void BecomeSynced()

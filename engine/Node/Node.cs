@@ -25,6 +25,7 @@ public sealed class Node
     private readonly BrokerServer? _broker;
     private readonly ControllerServer? _controller;
     private MetadataQuorum? _quorum;    // null before Boot
+    private LogDirectory? _metadataDirectory;    // null before Boot
     private bool _isStopping;
 
     public Node(IShard shard, NodeSettings settings)
@@ -140,6 +141,7 @@ public sealed class Node
         {
             return new BootOutcome(problem);
         }
+        _metadataDirectory = storage.Metadata;
         var settings = QuorumRoles.Of(_context.Settings, _context.ClusterId, storage.IsFormatted)
             with { Security = _context.Security.ToControllers, EmptyLogProblem = storage.EmptyLogProblem };
         (_quorum, var reason) = await QuorumOpening.Open(
@@ -191,9 +193,12 @@ public sealed class Node
         {
             await new EngineOp<bool>(_context.Shard);    // never completes
         }
-        var hasAdvice = Metadata.Problem!.EndsWith("start the node again", StringComparison.Ordinal);
-        return $"the metadata log has failed: {Metadata.Problem}"
-            + (hasAdvice ? "" : "; repair the disk and start the node again");
+        var failure = $"the metadata log has failed: {Metadata.Problem}";
+        if (_metadataDirectory is { ReasonHasFix: true })
+        {
+            return failure;
+        }
+        return $"{failure}; repair the disk and start the node again";
     }
 
     /// <summary>

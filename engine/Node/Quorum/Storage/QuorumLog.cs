@@ -74,14 +74,20 @@ internal sealed class QuorumLog
     /// </summary>
     public bool Check(IoStatus status)
     {
-        if (status != IoStatus.Ok)
+        if (status == IoStatus.Ok)
         {
-            var cause = status == IoStatus.NoSpace
-                ? ", because the disk is full; free space and start the node again"
-                : "";
-            _log.LogDir.Fail($"writing the metadata log in log directory {_log.Disk.Name} failed{cause}");
+            return true;
         }
-        return status == IoStatus.Ok;
+        var failure = $"writing the metadata log in log directory {_log.Disk.Name} failed";
+        if (status == IoStatus.NoSpace)
+        {
+            _log.LogDir.FailAsFull($"{failure}, because the disk is full");
+        }
+        else
+        {
+            _log.LogDir.Fail(failure);
+        }
+        return false;
     }
 
     public void Append(LogBatch batch)
