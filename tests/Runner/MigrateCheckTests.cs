@@ -19,6 +19,10 @@ public sealed class MigrateCheckTests
     [InlineData("replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector", "")]
     [InlineData("sasl.enabled.mechanisms=PLAIN,GSSAPI", "")]
     [InlineData("listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT", "kerberos")]
+    [InlineData(
+        "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT\n"
+            + "sasl.enabled.mechanisms=NTLM\nsasl.mechanism.inter.broker.protocol=NTLM",
+        "setting")]
     [InlineData("node.id=7\ncontroller.quorum.voters=7@127.0.0.1:2", "setting")]
     [InlineData("remote.log.storage.system.enable=TRUE", "tiered-storage")]
     [InlineData("authorizer.class.name=com.example.Authorizer", "plugin")]

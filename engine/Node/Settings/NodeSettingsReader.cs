@@ -59,12 +59,14 @@ public static class NodeSettingsReader
             return new SettingsReading(null, warnings, errors);
         }
         var told = reader.Advertise(listeners, advertised, hostName);
-        var security = new SecurityReader(values, reader, warnings, errors)
-            .Read(listeners, controllers, hasPeers: voters.Count + bootstrap.Count > 0);
+        var securityReader = new SecurityReader(values, reader, warnings, errors);
+        var hasPeers = voters.Count + bootstrap.Count > 0;
+        var security = securityReader.Read(listeners, controllers, hasPeers);
         checker.WarnAbout(security);
         if (errors.Count > 0)
         {
-            return new SettingsReading(null, warnings, errors);
+            var kerberos = securityReader.KerberosErrors;
+            return new SettingsReading(null, warnings, errors) { KerberosErrors = kerberos };
         }
         var settings = new NodeSettings(values, listeners, told, controllers, voters)
         {
@@ -125,4 +127,8 @@ public static class NodeSettingsReader
 /// null if there is an error.
 /// </summary>
 public sealed record SettingsReading(
-    NodeSettings? Settings, IReadOnlyList<string> Warnings, IReadOnlyList<string> Errors);
+    NodeSettings? Settings, IReadOnlyList<string> Warnings, IReadOnlyList<string> Errors)
+{
+    /// <summary>The errors whose cause is that the node would need Kerberos.</summary>
+    internal IReadOnlyList<string> KerberosErrors { get; init; } = [];
+}

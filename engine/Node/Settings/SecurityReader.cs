@@ -16,6 +16,9 @@ internal sealed class SecurityReader(
     private const string InterBrokerProtocol = "security.inter.broker.protocol";
     private const string InterBrokerListener = "inter.broker.listener.name";
 
+    /// <summary>The errors whose cause is that a listener or a login would need Kerberos.</summary>
+    public List<string> KerberosErrors { get; } = [];
+
     /// <param name="brokers">The listeners for clients and other brokers.</param>
     /// <param name="controllers">This node's controller listeners.</param>
     /// <param name="hasPeers">False if the settings name no quorum, so that no other node can join.</param>
@@ -82,13 +85,17 @@ internal sealed class SecurityReader(
 
     private void CheckServer(ListenerSecurity listener)
     {
+        var enabled = listener.Text("sasl.enabled.mechanisms")!;
+        var hasKerberos = enabled.Contains("GSSAPI", StringComparison.OrdinalIgnoreCase);
         if (listener.Mechanisms.Count == 0 || !listener.Mechanisms.All(IsSupported))
         {
-            errors.Add($"sasl.enabled.mechanisms={listener.Text("sasl.enabled.mechanisms")}: listener "
-                + $"{listener.Name} can offer {Supported}; Kerberos (GSSAPI) is not implemented");
+            AddError(
+                $"sasl.enabled.mechanisms={enabled}: listener {listener.Name} can offer {Supported}; "
+                    + "Kerberos (GSSAPI) is not implemented",
+                needsKerberos: hasKerberos && listener.Mechanisms.Count == 0);
             return;
         }
-        if (listener.Text("sasl.enabled.mechanisms")!.Contains("GSSAPI", StringComparison.OrdinalIgnoreCase))
+        if (hasKerberos)
         {
             warnings.Add(
                 $"listener {listener.Name} does not offer GSSAPI, because Kerberos is not implemented");
@@ -187,8 +194,10 @@ internal sealed class SecurityReader(
             listener is { IsServed: true, Mechanisms: [_, ..] own } ? string.Join(", ", own) : Supported;
         if (!IsSupported(mechanism) || (listener.IsServed && !listener.Mechanisms.Contains(mechanism)))
         {
-            errors.Add($"{setting}={mechanism}: nodes log in at listener {listener.Name} with this "
-                + $"mechanism; choose one of {offered}");
+            AddError(
+                $"{setting}={mechanism}: nodes log in at listener {listener.Name} with this mechanism; "
+                    + $"choose one of {offered}",
+                needsKerberos: mechanism == "GSSAPI");
         }
         else if (mechanism != BearerName && listener.JaasOf(mechanism)?.Credentials(mechanism) is null)
         {
@@ -218,6 +227,15 @@ internal sealed class SecurityReader(
         if (values.Given.TryGetValue(Everyone, out var text) && !bool.TryParse(text, out _))
         {
             errors.Add($"{Everyone}={text}: allowed are true and false");
+        }
+    }
+
+    private void AddError(string error, bool needsKerberos)
+    {
+        errors.Add(error);
+        if (needsKerberos)
+        {
+            KerberosErrors.Add(error);
         }
     }
 }

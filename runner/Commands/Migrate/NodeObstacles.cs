@@ -40,11 +40,11 @@ internal static class NodeObstacles
             [.. given.Where(it => IsNew(it.Key) || Setting.NodeTable.Find(it.Key)?.IsIgnored != true)],
             Environment.MachineName);
         var hasKerberos = known.Exists(static it => it.Kind == "kerberos");
-        var errors = reading.Errors.Where(it => IsNew(it) && !(hasKerberos && IsGssapi(it)));
+        var errors = reading.Errors.Where(it => IsNew(it) && !(hasKerberos && NeedsKerberos(it)));
         return
         [
             .. known,
-            .. errors.Select(it => IsGssapi(it)
+            .. errors.Select(it => NeedsKerberos(it)
                 ? SettingObstacles.Kerberos(file, DefaultMechanism)
                 : new Obstacle("setting", file, it, Edit)),
             .. reading.Warnings.Where(IsNew)
@@ -52,10 +52,10 @@ internal static class NodeObstacles
             .. reading.Settings is { } settings ? OfFiles(file, settings, clusterId) : [Unchecked(file)],
         ];
 
+        bool NeedsKerberos(string error) => reading.KerberosErrors.Contains(error);
+
         bool IsNew(string text) => !known.Exists(it => text.Split('=', ' ')[0] == it.Problem.Split('=')[0]);
     }
-
-    private static bool IsGssapi(string error) => error.Contains("GSSAPI", StringComparison.Ordinal);
 
     private static Obstacle Unchecked(string file) => new(
         "unchecked",
