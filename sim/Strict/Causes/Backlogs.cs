@@ -17,8 +17,7 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
     private const int WritesBeforeMin = 3;
     private const long SpreadEveryMs = 100;
 
-    private readonly Dictionary<TopicPartition, List<(Offset End, Instant At)>> _appends = [];
-    private readonly Dictionary<(NodeId, TopicPartition), Writes> _writes = [];
+    private readonly Dictionary<(NodeId, TopicPartition), WrittenLog> _logs = [];
     private readonly Dictionary<NodeId, Instant> _delayedAt = [];
     private readonly Dictionary<NodeId, Instant> _spreadAt = [];
 
@@ -33,55 +32,47 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
-        if (happened is BatchAppended batch)
+        switch (happened)
         {
-            OnAppended(batch);
-        }
-        else if (happened is LogWritten written)
-        {
-            OnWritten(node, written);
-        }
-    }
-
-    private void OnAppended(in BatchAppended batch)
-    {
-        if (!_appends.TryGetValue(batch.Partition, out var appends))
-        {
-            appends = [];
-            _appends.Add(batch.Partition, appends);
-        }
-        if (appends.Count == 0 || appends[^1].End < batch.EndOffset)
-        {
-            appends.Add((batch.EndOffset, Now));
+            case LogOpened log:
+                _logs[(node, log.Partition)] = new WrittenLog(log.EndOffset);
+                break;
+            case LogTruncated log:
+                _logs[(node, log.Partition)] = new WrittenLog(log.EndOffset);
+                break;
+            case BatchAppended batch:
+                _logs.GetValueOrDefault((node, batch.Partition))?.Appends.Add((batch.EndOffset, time));
+                break;
+            case LogWritten written when _logs.TryGetValue((node, written.Partition), out var log):
+                OnWritten(node, written, log);
+                break;
+            default:
+                break;
         }
     }
 
-    private void OnWritten(NodeId node, in LogWritten written)
+    private void OnWritten(NodeId node, in LogWritten written, WrittenLog log)
     {
-        if (!_writes.TryGetValue((node, written.Partition), out var writes))
+        if (log.WriteTimes.Count == WritesBeforeMin)
         {
-            writes = new Writes();
-            _writes.Add((node, written.Partition), writes);
-        }
-        if (writes.Times.Count == WritesBeforeMin)
-        {
-            var thirdLastAt = writes.Times.Dequeue();
-            var appendedAt = FirstAbove(_appends[written.Partition], writes.End);
-            if (appendedAt < thirdLastAt && Now.MsSince(appendedAt) > WaitedMsMin)
+            var thirdLastAt = log.WriteTimes.Dequeue();
+            var waitsSince = (LeaderOf(node, written.Partition) ?? log).AppendedAt(log.End);
+            if (waitsSince < thirdLastAt && Now.MsSince(waitsSince) > WaitedMsMin)
             {
                 Spread(node);
             }
         }
-        writes.Times.Enqueue(Now);
-        writes.End = written.EndOffset;
+        log.WriteTimes.Enqueue(Now);
+        log.End = written.EndOffset;
     }
 
-    /// <summary>Returns when any replica first had the batch that follows the offset.</summary>
-    private static Instant FirstAbove(List<(Offset End, Instant At)> appends, Offset offset)
+    /// <summary>A batch waits for a member of the ISR from the time at which the leader has it.</summary>
+    private WrittenLog? LeaderOf(NodeId node, TopicPartition name)
     {
-        var index = appends.BinarySearch((offset + 1, default));
-        index = index < 0 ? ~index : index;
-        return index < appends.Count ? appends[index].At : Instant.Never;
+        var partition = ImageFacts.Find(cluster.Oracles.NewestMetadata.Topic(name.Topic), name.Partition);
+        return partition?.Isr.Contains(node.Value) == true
+            ? _logs.GetValueOrDefault((partition.Leader, name))
+            : null;
     }
 
     /// <summary>
@@ -112,10 +103,21 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
         }
     }
 
-    private sealed class Writes
+    private sealed class WrittenLog(Offset end)
     {
-        public Queue<Instant> Times { get; } = [];
+        public List<(Offset End, Instant At)> Appends { get; } = [];
 
-        public Offset End { get; set; }
+        /// <summary>When the latest writes have ended.</summary>
+        public Queue<Instant> WriteTimes { get; } = [];
+
+        public Offset End { get; set; } = end;
+
+        /// <summary>Returns when the log got the batch that follows the offset.</summary>
+        public Instant AppendedAt(Offset offset)
+        {
+            var index = Appends.BinarySearch((offset + 1, default));
+            index = index < 0 ? ~index : index;
+            return index < Appends.Count ? Appends[index].At : Instant.Never;
+        }
     }
 }

@@ -25,6 +25,14 @@ public sealed class ExcuseTests
     }
 
     [Fact]
+    public void The_records_of_a_deleted_topic_are_no_backlog_of_its_successor()
+    {
+        var client = new TopicLifePlan { Id = 101, Topic = History.Topic, RecordsMax = 20, PauseMsMax = 20 };
+        var plan = SmallPlan.With() with { IsStrict = true, DurationMs = 8_000, Clients = [client] };
+        Assert.Equal(0, Run(plan).Promises.Of(PromiseTally.WorkloadMs, Excuse.Backlog));
+    }
+
+    [Fact]
     public void A_log_that_falls_behind_its_producers_has_a_backlog()
     {
         var plan = WithTinyWrites(pauseMsMax: 5, burstRecords: 40);
