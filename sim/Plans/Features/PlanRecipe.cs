@@ -1,7 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
-using Testbed.Sim.Oracles;
 using Testbed.Sim.Runs;
 
 namespace Testbed.Sim.Plans;
@@ -33,11 +32,11 @@ internal sealed record PlanRecipe
     public IReadOnlyList<RequiredMark> Marks => DurationMs < MsForMarks || Features is { Count: > 0 } ? [] :
     [
         .. RequiredMarks.Of(Mode, Transactions, Security),
-        .. this == new PlanRecipe() ? PlanFeatures.All.SelectMany(static feature => feature.Marks) : [],
+        .. IsDefault ? PlanFeatures.All.SelectMany(static feature => feature.Marks) : [],
     ];
 
-    /// <summary>The promises that a long enough sweep must judge.</summary>
-    public IReadOnlyList<string> Promises => this == new PlanRecipe() ? [.. PromiseCatalogue.Reported] : [];
+    /// <summary>Whether seeds choose everything, so that a long sweep must test everything.</summary>
+    public bool IsDefault => this == new PlanRecipe();
 
     public Plan Draw(ulong seed)
     {

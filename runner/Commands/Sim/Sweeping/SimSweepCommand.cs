@@ -6,6 +6,7 @@ using System.IO;
 using Testbed.Runner.Sim;
 using Testbed.Runner.Sim.Sweeping;
 using Testbed.Runner.Sim.Workers;
+using Testbed.Sim.Oracles;
 
 namespace Testbed.Runner.Commands;
 
@@ -126,7 +127,8 @@ internal sealed class SimSweepCommand
             FailuresFolder = parsed.GetValue(_failures)!,
             Programs = Programs(seeds, parsed.GetValue(_twice)),
             Required = folder is null ? _plan.Recipe(parsed).Marks : [],
-            RequiredPromises = folder is null ? _plan.Recipe(parsed).Promises : [],
+            RequiredPromises =
+                folder is null && _plan.Recipe(parsed).IsDefault ? [.. PromiseCatalogue.Reported] : [],
         };
     }
 
