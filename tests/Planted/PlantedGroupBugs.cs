@@ -51,7 +51,7 @@ internal static class PlantedGroupBugs
         ]),
 
         // The coordinator reassigns a partition before its owner has revoked it (KIP-848).
-        new("assigned-before-revoked", ["G2"], [
+        new("assigned-before-revoked", ["G6"], [
             new(
                 "engine/Node/Groups/Consumer/ConsumerGroup.cs",
                 "assignment.Assigned.Keys.Concat(assignment.Revoking.Keys)",
