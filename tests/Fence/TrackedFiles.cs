@@ -5,6 +5,7 @@ using System.Diagnostics;
 using System.IO;
 using System.IO.Enumeration;
 using System.Linq;
+using Testbed.Tests.Shared;
 
 namespace Testbed.Tests.Fence;
 
@@ -26,20 +27,10 @@ internal static class TrackedFiles
     public static IReadOnlyList<string>? FromGit(string root)
     {
         string[] arguments = ["-C", root, "ls-files", "-z", "--cached", "--others", "--exclude-standard"];
-        var start = new ProcessStartInfo("git", arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        };
         try
         {
-            using var git = Process.Start(start)!;
-            git.ErrorDataReceived += (_, _) => { };
-            git.BeginErrorReadLine();
-            var output = git.StandardOutput.ReadToEnd();
-            git.WaitForExit();
-            var files = output.Split('\0', StringSplitOptions.RemoveEmptyEntries).Distinct();
+            var git = ProcessRun.WaitFor(new ProcessStartInfo("git", arguments));
+            var files = git.Output.Split('\0', StringSplitOptions.RemoveEmptyEntries).Distinct();
             return git.ExitCode == 0
                 ? files.Where(file => File.Exists(Path.Combine(root, file))).ToList()
                 : null;

@@ -72,12 +72,8 @@ public sealed class FilesIdentityTests : IDisposable
 
     private async Task Run(string command)
     {
-        using var shell = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", command])
-        {
-            WorkingDirectory = _directory.Path,
-        })!;
-        await shell.WaitForExitAsync();
-        Assert.Equal(0, shell.ExitCode);
+        var start = new ProcessStartInfo("/bin/sh", ["-c", command]) { WorkingDirectory = _directory.Path };
+        Assert.Equal(0, (await ProcessRun.Of(start)).ExitCode);
     }
 
     private async Task<string> FilesId()

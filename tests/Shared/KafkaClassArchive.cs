@@ -35,18 +35,9 @@ internal static class KafkaClassArchive
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
         var command = $"topics --list --bootstrap-server {silent.LocalEndpoint} --command-config {settings}";
-        var start = new ProcessStartInfo(launcher, command.Split(' '))
-        {
-            RedirectStandardError = true,
-            RedirectStandardOutput = true,
-            UseShellExecute = false,
-        };
+        var start = new ProcessStartInfo(launcher, command.Split(' '));
         start.Environment["JAVA_TOOL_OPTIONS"] = $"-XX:ArchiveClassesAtExit={archive}";
-        using var process = Process.Start(start)!;
-        process.OutputDataReceived += static (_, _) => { };
-        process.BeginOutputReadLine();
-        process.StandardError.ReadToEnd();
-        process.WaitForExit();
+        ProcessRun.WaitFor(start);
         return File.Exists(archive) ? $"-XX:SharedArchiveFile={archive}" : "";
     }
 }

@@ -28,11 +28,8 @@ public sealed class CompilerSettingsTests
             """{"configProperties": {"System.Runtime.TieredPGO": true}}""");
         string[] arguments =
             ["msbuild", folder.Path, "-p:IsTestProject=true", "-getItem:RuntimeHostConfigurationOption"];
-        ProcessStartInfo start =
-            new("dotnet", arguments) { RedirectStandardOutput = true, UseShellExecute = false };
 
-        using var build = Process.Start(start)!;
-        var options = build.StandardOutput.ReadToEnd();
+        var options = ProcessRun.WaitFor(new ProcessStartInfo("dotnet", arguments)).Output;
 
         Assert.Contains("CallCountThreshold", options);
         Assert.DoesNotContain("TieredPGO", options);

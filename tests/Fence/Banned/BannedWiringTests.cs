@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Linq;
 using System.Text.Json;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Fence;
@@ -26,15 +27,7 @@ public class BannedWiringTests
 
     private static string AdditionalFiles(string project)
     {
-        var start = new ProcessStartInfo("dotnet", ["msbuild", project, "-getItem:AdditionalFiles"])
-        {
-            RedirectStandardOutput = true,
-            UseShellExecute = false,
-        };
-        using var msbuild = Process.Start(start)!;
-        var output = msbuild.StandardOutput.ReadToEnd();
-        msbuild.WaitForExit();
-        Assert.True(msbuild.ExitCode == 0, output);
-        return output;
+        var start = new ProcessStartInfo("dotnet", ["msbuild", project, "-getItem:AdditionalFiles"]);
+        return ProcessRun.WaitFor(start).Succeeded();
     }
 }

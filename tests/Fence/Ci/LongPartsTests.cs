@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Threading.Tasks;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Fence;
@@ -10,18 +11,10 @@ public sealed class LongPartsTests
     [Fact]
     public async Task Each_long_test_has_a_part_and_each_part_has_a_test()
     {
-        var start = new ProcessStartInfo("bash", [Repository.Path(".ci/long"), "--tests"])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        };
-        using var bash = Process.Start(start)!;
-        var errors = bash.StandardError.ReadToEndAsync();
-        var tests = await bash.StandardOutput.ReadToEndAsync();
-        await bash.WaitForExitAsync();
+        var start = new ProcessStartInfo("bash", [Repository.Path(".ci/long"), "--tests"]);
 
-        Assert.True(bash.ExitCode == 0, await errors);
+        var tests = (await ProcessRun.Of(start)).Succeeded();
+
         Assert.Contains("migration Interop/Verifying/MigrationTests.A_static_quorum_moves", tests);
         Assert.Contains("transactions Interop/Transactions/TransactionFaultTests.\n", tests);
     }

@@ -1,6 +1,7 @@
 using System;
 using System.Diagnostics;
 using System.IO;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Fence;
@@ -37,20 +38,9 @@ public sealed class PackageVersionTests : IDisposable
 
     private string Run(string program, string arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments)
-        {
-            WorkingDirectory = _root,
-            RedirectStandardOutput = true,
-            UseShellExecute = false,
-            Environment =
-            {
-                ["GIT_COMMITTER_DATE"] = "2020-01-02T05:04:05+02:00",
-                ["GIT_CONFIG_GLOBAL"] = "/dev/null",
-            },
-        })!;
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        Assert.True(process.ExitCode == 0, $"{program} {arguments}: {output}");
-        return output.Trim();
+        var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = _root };
+        start.Environment["GIT_COMMITTER_DATE"] = "2020-01-02T05:04:05+02:00";
+        start.Environment["GIT_CONFIG_GLOBAL"] = "/dev/null";
+        return ProcessRun.WaitFor(start).Succeeded().Trim();
     }
 }

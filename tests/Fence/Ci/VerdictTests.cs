@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.IO;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Fence;
@@ -67,18 +68,9 @@ public class VerdictTests
         var path = Path.GetTempFileName();
         File.WriteAllText(path, log);
         string[] arguments = [Repository.Path(".ci/verdict.sh"), path, testCode.ToString(), .. assemblies];
-        var start = new ProcessStartInfo("bash", arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        };
-        using var bash = Process.Start(start)!;
-        var output = bash.StandardOutput.ReadToEnd();
-        var reasons = bash.StandardError.ReadToEnd();
-        bash.WaitForExit();
+        var bash = ProcessRun.WaitFor(new ProcessStartInfo("bash", arguments));
         File.Delete(path);
-        Assert.Equal((verdict + "\n", exitCode), (output, bash.ExitCode));
-        return reasons;
+        Assert.Equal((verdict + "\n", exitCode), (bash.Output, bash.ExitCode));
+        return bash.Errors;
     }
 }

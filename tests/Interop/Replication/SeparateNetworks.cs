@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.Linq;
 using System.Threading.Tasks;
+using Testbed.Tests.Shared;
 
 namespace Testbed.Tests.Interop;
 
@@ -99,16 +100,10 @@ internal sealed class SeparateNetworks : IClusterNetwork, IAsyncDisposable
         {
             return "needs root on Linux, to make network namespaces";
         }
-        using var trial = Process.Start(new ProcessStartInfo("unshare", ["--net", "sh", "-c", Switch])
-        {
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        })!;
-        var errors = trial.StandardError.ReadToEnd().Trim();
-        trial.WaitForExit();
+        var trial = ProcessRun.WaitFor(new ProcessStartInfo("unshare", ["--net", "sh", "-c", Switch]));
         return trial.ExitCode == 0
             ? null
-            : $"needs network namespaces, and `ip` (apt-get install iproute2): {errors}";
+            : $"needs network namespaces, and `ip` (apt-get install iproute2): {trial.Errors.Trim()}";
     }
 
     /// <summary>Makes one more namespace, with what the script sets up in it.</summary>

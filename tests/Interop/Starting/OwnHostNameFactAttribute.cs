@@ -1,5 +1,6 @@
 using System;
 using System.Diagnostics;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Interop;
@@ -17,12 +18,7 @@ internal sealed class OwnHostNameFactAttribute : FactAttribute
 
     private static bool CanBeNamed()
     {
-        using var trial = Process.Start(new ProcessStartInfo("unshare", ["--uts", "hostname", "trial"])
-        {
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        })!;
-        trial.WaitForExit();
-        return trial.ExitCode == 0;
+        var start = new ProcessStartInfo("unshare", ["--uts", "hostname", "trial"]);
+        return ProcessRun.WaitFor(start).ExitCode == 0;
     }
 }

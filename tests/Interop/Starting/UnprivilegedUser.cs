@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
+using Testbed.Tests.Shared;
 
 namespace Testbed.Tests.Interop;
 
@@ -46,15 +47,10 @@ internal static class UnprivilegedUser
         var trial = AsNobody(TestbedProgram.Run("--help"));
         try
         {
-            using var process = Process.Start(new ProcessStartInfo(trial.Program, trial.Arguments)
+            var process = ProcessRun.WaitFor(new ProcessStartInfo(trial.Program, trial.Arguments)
             {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-                UseShellExecute = false,
                 WorkingDirectory = Path.GetTempPath(),
-            })!;
-            process.StandardOutput.ReadToEnd();
-            process.WaitForExit();
+            });
             return process.ExitCode == 0 ? null : $"user {Nobody} may not run {TestbedProgram.Location}";
         }
         catch (Win32Exception)

@@ -107,19 +107,6 @@ internal static class Clients
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
             .Any(folder => File.Exists(Path.Combine(folder, program)));
 
-    private static bool Imports(string modules)
-    {
-        if (!File.Exists(Python))
-        {
-            return false;
-        }
-        using var process = Process.Start(new ProcessStartInfo(Python, ["-c", $"import {modules}"])
-        {
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        })!;
-        process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode == 0;
-    }
+    private static bool Imports(string modules) => File.Exists(Python)
+        && ProcessRun.WaitFor(new ProcessStartInfo(Python, ["-c", $"import {modules}"])).ExitCode == 0;
 }

@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
 using Testbed.Testing.Coyote;
+using Testbed.Tests.Shared;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -54,14 +55,9 @@ public sealed class CoyoteTests(ITestOutputHelper output)
             "test", typeof(CoyoteTests).Assembly.Location, "--logger", "console;verbosity=detailed",
             "--filter", nameof(A_saved_trace_breaks_no_promise_any_more),
         ];
-        var start = new ProcessStartInfo("dotnet", arguments)
-        {
-            RedirectStandardOutput = true,
-            UseShellExecute = false,
-        };
+        var start = new ProcessStartInfo("dotnet", arguments);
         start.Environment["COYOTE_TRACE"] = path;
-        using var other = Process.Start(start)!;
-        Assert.Contains($"hash={run.Report!.Hash:x16}", await other.StandardOutput.ReadToEndAsync());
+        Assert.Contains($"hash={run.Report!.Hash:x16}", (await ProcessRun.Of(start)).Output);
     }
 
     [Fact]

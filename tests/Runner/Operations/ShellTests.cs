@@ -117,15 +117,11 @@ public sealed class ShellTests(OwnBroker broker) : IClassFixture<OwnBroker>
         using var folder = new TemporaryFolder();
         var start = new ProcessStartInfo("bash", ["-c", $"exec 2>&1\n{script}"])
         {
-            RedirectStandardOutput = true,
-            UseShellExecute = false,
             WorkingDirectory = folder.Path,
         };
         start.Environment["PATH"] =
             $"{AppContext.BaseDirectory}{Path.PathSeparator}{start.Environment["PATH"]}";
         start.Environment["XDG_CONFIG_HOME"] = folder.Path;
-        using var bash = Process.Start(start)!;
-        var hang = TimeSpan.FromMinutes(10);    // compiling the simulator takes minutes on a busy machine
-        return (await bash.StandardOutput.ReadToEndAsync().WaitAsync(hang)).TrimEnd();
+        return (await ProcessRun.Of(start)).Output.TrimEnd();
     }
 }

@@ -9,6 +9,7 @@ using Testbed.Runner.Sim;
 using Testbed.Sim;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Runner.Sim;
@@ -29,8 +30,6 @@ public sealed class DeterminismTests
 
     /// <summary>How often one plan runs while the process is busy with other tests.</summary>
     private const int RunsAmongOthers = 20;
-
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
     [Fact]
     public async Task Runs_are_the_same_in_every_process()
@@ -78,31 +77,14 @@ public sealed class DeterminismTests
         var program = Path.Combine(
             AppContext.BaseDirectory, typeof(Program).Assembly.GetName().Name + ".dll");
         string[] arguments = [program, "sim", "run", "--seeds", $"1..{seeds}", "--seconds", Seconds];
-        var start = new ProcessStartInfo("dotnet", arguments)
-        {
-            RedirectStandardOutput = true,
-            UseShellExecute = false,
-        };
+        var start = new ProcessStartInfo("dotnet", arguments);
         start.Environment["DOTNET_PROCESSOR_COUNT"] = processors;
         start.Environment["DOTNET_TieredCompilation"] = tiered;
-        using var process = Process.Start(start)!;
-        try
-        {
-            var output = await process.StandardOutput.ReadToEndAsync().WaitAsync(Limit);
-            await process.WaitForExitAsync().WaitAsync(Limit);
-            Assert.True(process.ExitCode == 0, output);
-            return
-            [
-                .. output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-                    .Select(line => line.Split(" wall=")[0]),
-            ];
-        }
-        finally
-        {
-            if (!process.HasExited)
-            {
-                process.Kill();
-            }
-        }
+        var output = (await ProcessRun.Of(start)).Succeeded();
+        return
+        [
+            .. output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                .Select(line => line.Split(" wall=")[0]),
+        ];
     }
 }

@@ -11,26 +11,15 @@ internal static class KafkaPrograms
     /// <summary>Runs the launcher and gives what it printed. Throws when it fails.</summary>
     public static async Task<string> Run(string input, params string[] args)
     {
-        var start = new ProcessStartInfo(KafkaLauncher.Path!, args)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        };
+        var start = new ProcessStartInfo(KafkaLauncher.Path!, args);
         foreach (var (name, value) in args[0] == "start" ? JavaFlags.OfBrokers : JavaFlags.OfTools)
         {
             start.Environment[name] = value;
         }
-        using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEndAsync();
-        var error = process.StandardError.ReadToEndAsync();
-        await process.StandardInput.WriteAsync(input);
-        process.StandardInput.Close();
-        await process.WaitForExitAsync();
-        return process.ExitCode == 0
-            ? await output
+        var run = await ProcessRun.Of(start, input);
+        return run.ExitCode == 0
+            ? run.Output
             : throw new InvalidOperationException(
-                $"kafka {string.Join(' ', args)}: {await output}{await error}");
+                $"kafka {string.Join(' ', args)}: {run.Output}{run.Errors}");
     }
 }

@@ -136,19 +136,14 @@ public sealed class ScenarioCommandTests : IDisposable
     private ProcessStartInfo StartOf(string[] arguments) =>
         new("dotnet", [Path.Combine(AppContext.BaseDirectory, "testbed.dll"), .. arguments])
         {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
             WorkingDirectory = _folder.FullName,
         };
 
     private static async Task<string> Run(ProcessStartInfo start, int exitCode)
     {
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEndAsync();
-        var text = await process.StandardOutput.ReadToEndAsync() + await errors;
-        await process.WaitForExitAsync();
-        Assert.True(exitCode == process.ExitCode, text);
+        var run = await ProcessRun.Of(start);
+        var text = run.Output + run.Errors;
+        Assert.True(exitCode == run.ExitCode, text);
         return text;
     }
 }

@@ -1,0 +1,48 @@
+using System;
+using System.Diagnostics;
+using System.Threading.Tasks;
+
+namespace Testbed.Tests.Shared;
+
+/// <summary>A child process that has run to its end, with all that it has printed.</summary>
+internal sealed record ProcessRun(int ExitCode, string Output, string Errors)
+{
+    /// <summary>Ends a hang. Compiling the simulator takes minutes on a busy machine.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+
+    /// <summary>Runs a program. One that does not end in time is killed with its descendants.</summary>
+    public static async Task<ProcessRun> Of(ProcessStartInfo start, string input = "")
+    {
+        start.UseShellExecute = false;
+        start.RedirectStandardInput = true;
+        start.RedirectStandardOutput = true;
+        start.RedirectStandardError = true;
+        using var process = Process.Start(start)!;
+        try
+        {
+            // Both pipes are read at once, because a process that fills one waits for its reader.
+            var output = process.StandardOutput.ReadToEndAsync();
+            var errors = process.StandardError.ReadToEndAsync();
+            await process.StandardInput.WriteAsync(input);
+            process.StandardInput.Close();
+            await Task.WhenAll(output, errors, process.WaitForExitAsync()).WaitAsync(Limit);
+            return new ProcessRun(process.ExitCode, await output, await errors);
+        }
+        finally
+        {
+            if (!process.HasExited)
+            {
+                process.Kill(entireProcessTree: true);
+            }
+        }
+    }
+
+    /// <summary>Blocks the caller, for code that cannot await.</summary>
+    public static ProcessRun WaitFor(ProcessStartInfo start) =>
+        Task.Run(() => Of(start)).GetAwaiter().GetResult();
+
+    /// <summary>Returns the output. Throws if the exit code is not 0.</summary>
+    public string Succeeded() => ExitCode == 0
+        ? Output
+        : throw new InvalidOperationException($"the process ended with {ExitCode}: {Output}{Errors}");
+}
