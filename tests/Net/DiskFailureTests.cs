@@ -42,7 +42,7 @@ public sealed class DiskFailureTests : IDisposable
         Assert.Equal(2, trace.CountOf("disk-operation-failed"));
     }
 
-    [MountFact]
+    [FactWith(Need.Mount)]
     public async Task A_disk_that_was_full_goes_on_once_there_is_space()
     {
         using var small = SmallFileSystem.Over(_directory.Path, 256);

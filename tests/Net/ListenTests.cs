@@ -31,7 +31,7 @@ public sealed class ListenTests
         Assert.Equal(new ListenResult(ListenStatus.AddressUnavailable, 0), await Listen(shard, host, 0));
     }
 
-    [UnprivilegedFact]
+    [FactWith(Need.OrdinaryUser)]
     public async Task A_port_of_the_system_is_a_value()
     {
         await using var shard = new TestShard();

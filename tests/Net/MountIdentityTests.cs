@@ -21,7 +21,7 @@ public sealed class MountIdentityTests : IDisposable
     }
 
     /// <summary>Device numbers and ordinary mount ids are the same again at once.</summary>
-    [MountFact]
+    [FactWith(Need.Mount)]
     public async Task A_volume_that_is_mounted_again_has_another_name()
     {
         var names = new string[3];
@@ -38,7 +38,7 @@ public sealed class MountIdentityTests : IDisposable
     /// Such a file system is known by its mount only. An overlay is too, and shows the cached files of the
     /// volume below it when it is mounted again.
     /// </summary>
-    [MountFact]
+    [FactWith(Need.Mount)]
     public async Task Another_mount_proves_nothing_where_the_file_system_has_no_name()
     {
         using var volume = SmallFileSystem.Over(_directory.Path, 64);

@@ -12,7 +12,7 @@ public sealed class OverlayTests : IDisposable
 {
     private readonly TemporaryFolder _directory = new();
 
-    [MountFact]
+    [FactWith(Need.Mount)]
     public async Task A_directory_of_the_image_is_renamed_with_its_open_files()
     {
         using var memory = SmallFileSystem.Over(_directory.Path, 1_000);

@@ -10,7 +10,7 @@ namespace Testbed.Tests.Runner;
 /// <summary>Settings, brokers and quorum of an Apache Kafka cluster, beside Kafka's own tools.</summary>
 public sealed partial class AdministrationAgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBroker>
 {
-    [KafkaFact(isLong: true)]
+    [FactWith(Need.Long | Need.Kafka)]
     public async Task Settings_are_altered_and_described_as_by_Kafkas_tool()
     {
         await Run("topics --create --topic s");
@@ -44,7 +44,7 @@ public sealed partial class AdministrationAgainstKafkaTests(KafkaBroker kafka) :
         Assert.Equal("DYNAMIC_TOPIC_CONFIG", policy.GetProperty("source").GetString());
     }
 
-    [KafkaFact(isLong: true)]
+    [FactWith(Need.Long | Need.Kafka)]
     public async Task Quotas_are_altered_and_described_as_by_Kafkas_tool()
     {
         string[] changes =
@@ -81,7 +81,7 @@ public sealed partial class AdministrationAgainstKafkaTests(KafkaBroker kafka) :
         Assert.Contains("speed", refused.Error);
     }
 
-    [KafkaFact]
+    [FactWith(Need.Kafka)]
     public async Task What_is_not_there_is_a_failure()
     {
         (string Flags, string Expected)[] mistakes =
@@ -102,7 +102,7 @@ public sealed partial class AdministrationAgainstKafkaTests(KafkaBroker kafka) :
         }
     }
 
-    [KafkaFact]
+    [FactWith(Need.Kafka)]
     public async Task The_quorum_is_described_as_by_Kafkas_tool()
     {
         // The metadata log grows all the time.
@@ -118,7 +118,7 @@ public sealed partial class AdministrationAgainstKafkaTests(KafkaBroker kafka) :
         Assert.Equal(0, json.GetProperty("voters")[0].GetProperty("lag").GetInt64());
     }
 
-    [KafkaFact]
+    [FactWith(Need.Kafka)]
     public async Task Brokers_are_those_that_Kafkas_tool_lists()
     {
         await Run("topics --create --topic led --partitions 5");

@@ -11,7 +11,7 @@ namespace Testbed.Tests.Runner;
 /// <summary>The program as a client of Apache Kafka, beside Kafka's own tools.</summary>
 public sealed class AgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBroker>
 {
-    [KafkaFact]
+    [FactWith(Need.Kafka)]
     public async Task Topics_are_created_listed_described_altered_and_deleted_as_by_Kafkas_tool()
     {
         var created = await Run("topics --create --topic a --partitions 2 --config segment.bytes=2000000");
@@ -35,7 +35,7 @@ public sealed class AgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBr
         Assert.Equal(ExitCode.Ok, (await Run("topics --delete --topic a --if-exists")).ExitCode);
     }
 
-    [KafkaFact]
+    [FactWith(Need.Kafka)]
     public async Task Topics_are_chosen_and_partitions_placed_as_by_Kafkas_tool()
     {
         await Run("topics --create --topic strict --partitions 2 --config min.insync.replicas=2");
@@ -54,7 +54,7 @@ public sealed class AgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBr
         }
     }
 
-    [KafkaFact]
+    [FactWith(Need.Kafka)]
     public async Task Kafka_reads_what_we_write_and_we_read_what_Kafka_writes()
     {
         await Run("topics --create --topic both --partitions 3");
@@ -79,7 +79,7 @@ public sealed class AgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBr
         Assert.All(places, place => Assert.Equal(2, place.Count()));
     }
 
-    [KafkaFact]
+    [FactWith(Need.Kafka)]
     public async Task Every_codec_and_all_acks_are_understood()
     {
         await Run("topics --create --topic packed");
@@ -101,7 +101,7 @@ public sealed class AgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBr
         Assert.Equal(theirs, ours.Text);
     }
 
-    [KafkaFact]
+    [FactWith(Need.Kafka)]
     public async Task JSON_lines_go_round_with_everything_in_them()
     {
         await Run("topics --create --topic json --partitions 2");
@@ -121,7 +121,7 @@ public sealed class AgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBr
         Assert.Equal(expected, second.Lines);
     }
 
-    [KafkaFact]
+    [FactWith(Need.Kafka)]
     public async Task Mistakes_and_limits_are_told()
     {
         await Run("topics --create --topic limits --config max.message.bytes=1000");

@@ -28,7 +28,7 @@ public sealed class InterruptionTests(OwnBroker broker) : IClassFixture<OwnBroke
     [Fact]
     public Task A_broker_stops_cleanly_on_SIGHUP() => StopBroker(PosixSignal.SIGHUP);
 
-    [InterruptFact]
+    [FactWith(Need.Interrupt)]
     public Task A_broker_stops_cleanly_on_SIGINT() => StopBroker(PosixSignal.SIGINT);
 
     /// <summary>
@@ -77,7 +77,7 @@ public sealed class InterruptionTests(OwnBroker broker) : IClassFixture<OwnBroke
     [Fact]
     public Task All_that_a_producer_has_read_is_stored_after_SIGTERM() => StopProducer(PosixSignal.SIGTERM);
 
-    [InterruptFact]
+    [FactWith(Need.Interrupt)]
     public Task All_that_a_producer_has_read_is_stored_after_SIGINT() => StopProducer(PosixSignal.SIGINT);
 
     [Theory]

@@ -24,7 +24,7 @@ public sealed class PitfallTests(ITestOutputHelper output)
 
     public static TheoryData<string> Ways => [.. Bugs.Select(static row => (string)row[0])];
 
-    [ServerTheory(Needs.Postgres)]
+    [TheoryWith(Need.Postgres)]
     [MemberData(nameof(Bugs))]
     public void The_bug_is_found_and_its_replay_passes_after_the_fix(string way, string verdict)
     {
@@ -37,7 +37,7 @@ public sealed class PitfallTests(ITestOutputHelper output)
         Assert.StartsWith("The replayed run passed", PitfallRun.Of(way, hasBug: false, replay).Check());
     }
 
-    [ServerTheory(Needs.Postgres | Needs.LongTests)]
+    [TheoryWith(Need.Long | Need.Postgres)]
     [MemberData(nameof(Bugs))]
     public void Four_of_five_searches_find_the_bug(string way, string verdict)
     {
@@ -53,7 +53,7 @@ public sealed class PitfallTests(ITestOutputHelper output)
         Assert.InRange(found.Count, 4, 5);
     }
 
-    [ServerTheory(Needs.Postgres | Needs.LongTests)]
+    [TheoryWith(Need.Long | Need.Postgres)]
     [MemberData(nameof(Ways))]
     public void The_corrected_worker_passes(string way)
     {

@@ -14,15 +14,15 @@ public sealed class PostgresExampleTests(ITestOutputHelper output)
 {
     private const int LongRuns = 100;
 
-    [ServerFact(Needs.Postgres)]
+    [FactWith(Need.Postgres)]
     public void The_outbox_passes() =>
         Check(typeof(OrderingExample), nameof(OrderingExample.Each_accepted_order_is_published), runs: 4);
 
-    [ServerFact(Needs.Postgres)]
+    [FactWith(Need.Postgres)]
     public void The_idempotent_consumer_passes() =>
         Check(typeof(LedgerExample), nameof(LedgerExample.Each_payment_is_booked_once), runs: 8);
 
-    [ServerFact(Needs.Postgres)]
+    [FactWith(Need.Postgres)]
     public void The_durable_inbox_passes() =>
         Check(typeof(DispatchExample), nameof(DispatchExample.Each_parcel_is_picked_up), runs: 3);
 

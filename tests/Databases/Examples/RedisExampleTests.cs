@@ -6,10 +6,10 @@ namespace Testbed.Tests.Databases;
 /// <summary>The example with Redis is correct under all faults.</summary>
 public sealed class RedisExampleTests
 {
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void A_few_runs_pass() => AssertPasses(runs: 4);
 
-    [ServerFact(Needs.Redis | Needs.LongTests)]
+    [FactWith(Need.Long | Need.Redis)]
     public void A_whole_search_passes() => AssertPasses(runs: 100);
 
     private static void AssertPasses(int runs)

@@ -23,7 +23,7 @@ public sealed class PrivateServerTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [ServerFact(Needs.Postgres)]
+    [FactWith(Need.Postgres)]
     public void PostgreSQL_listens_only_in_a_private_folder_and_has_the_same_settings_everywhere()
     {
         const string Settings = """
@@ -42,7 +42,7 @@ public sealed class PrivateServerTests : IDisposable
         Assert.False(server.IsRunning);
     }
 
-    [ServerTheory(Needs.Redis)]
+    [TheoryWith(Need.Redis)]
     [InlineData("it's a $folder", 1)]
     [InlineData("long", 30)]
     public void Redis_starts_in_a_temporary_folder_of_any_name(string name, int repeats)
@@ -55,7 +55,7 @@ public sealed class PrivateServerTests : IDisposable
         Assert.Equal("0", client.GetServers()[0].ConfigGet("port")[0].Value);
     }
 
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void A_pool_reuses_idle_servers_and_replaces_ended_ones()
     {
         var program = RedisLauncher.Find(RedisLauncher.Folders());
@@ -84,7 +84,7 @@ public sealed class PrivateServerTests : IDisposable
         Assert.Empty(Directory.GetDirectories(_folder.Path));
     }
 
-    [ServerFact(Needs.Postgres)]
+    [FactWith(Need.Postgres)]
     public void A_folder_that_PostgreSQL_cannot_enter_is_named()
     {
         var programs = PostgresLauncher.Find(PostgresLauncher.Folders());
@@ -97,7 +97,7 @@ public sealed class PrivateServerTests : IDisposable
         Assert.Equal(Environment.IsPrivilegedProcess, error.Message.Contains("runs it as the user 'nobody'"));
     }
 
-    [ServerTheory(Needs.Postgres | Needs.Redis)]
+    [TheoryWith(Need.Postgres | Need.Redis)]
     [InlineData(false)]
     [InlineData(true)]
     public void No_server_and_no_folder_outlives_a_killed_test(bool killsWholeTree)

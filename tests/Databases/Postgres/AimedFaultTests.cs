@@ -16,7 +16,7 @@ public sealed class AimedFaultTests
     private const string AtCommit = "101,before,server-commit,update%20t,1";
     private const string AtUpdate = "101,before,server-command,update%20t,1";
 
-    [ServerTheory(Needs.Postgres)]
+    [TheoryWith(Need.Postgres)]
     [InlineData($"fail,{AtUpdate},0", "0 53100, then 0")]
     [InlineData($"fail,{AtUpdate},0,0,throttled", "0 57014 #0, then 0")]
     [InlineData($"fail,{AtUpdate},0,0,unavailable", "0 57P01, then 0")]
@@ -38,7 +38,7 @@ public sealed class AimedFaultTests
         Assert.Equal(expected, seen);
     }
 
-    [ServerTheory(Needs.Postgres)]
+    [TheoryWith(Need.Postgres)]
     [InlineData("hold", "the request was held on its way when shop-0 updated t")]
     [InlineData("suspend", "shop-0 froze just before it updated t")]
     public void A_held_write_overwrites_that_of_its_rival(string effect, string words)
@@ -54,7 +54,7 @@ public sealed class AimedFaultTests
         Assert.InRange(TimeSpan.FromTicks(lastCall.Time.Ticks).TotalSeconds, 5, 15);
     }
 
-    [ServerFact(Needs.Postgres)]
+    [FactWith(Need.Postgres)]
     public void A_service_may_end_when_a_frozen_one_keeps_its_lock()
     {
         var scenario = new ClusterScenario(GetType(), nameof(TwoWriters));

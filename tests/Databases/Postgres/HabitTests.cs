@@ -30,7 +30,7 @@ public sealed class HabitTests
         { nameof(SessionHabits.AProgramCreatesAndDropsADatabase), "#0 other,True #0 #0 other,True #0 3D000" },
     };
 
-    [ServerTheory(Needs.Postgres)]
+    [TheoryWith(Need.Postgres)]
     [MemberData(nameof(Habits))]
     public void The_bridge_gives_the_result(string habit, string expected) =>
         Assert.Equal(expected, Worlds.Simulated(TypeOf(habit), habit));
@@ -38,7 +38,7 @@ public sealed class HabitTests
     /// <summary>
     /// The backends of a shared server cannot be suspended, so the bridge takes batches back.
     /// </summary>
-    [ServerTheory(Needs.Postgres)]
+    [TheoryWith(Need.Postgres)]
     [InlineData(nameof(LockHabits.FirstWaiterFindsTheDeadlock), "#1 40P01")]
     [InlineData(nameof(LockHabits.LateWaiterFindsTheDeadlock), "40P01 #1")]
     [InlineData(nameof(LockHabits.WaitersLeaveNoGapInASequence), "#2 #2 1,2,2,3")]
@@ -48,12 +48,12 @@ public sealed class HabitTests
     public void A_shared_server_gives_the_result(string habit, string expected) =>
         Assert.Equal(expected, Worlds.Simulated(seed: 1, isShared: true, TypeOf(habit), habit).Result);
 
-    [ServerTheory(Needs.Postgres | Needs.LongTests)]
+    [TheoryWith(Need.Long | Need.Postgres)]
     [MemberData(nameof(Habits))]
     public async Task The_server_alone_gives_the_result(string habit, string expected) =>
         Assert.Equal(expected, await Worlds.Direct(TypeOf(habit), habit));
 
-    [ServerFact(Needs.Postgres)]
+    [FactWith(Need.Postgres)]
     public void Random_values_follow_the_seed()
     {
         var runs = new ulong[] { 1, 1, 2 }

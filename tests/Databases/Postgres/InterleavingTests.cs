@@ -21,15 +21,15 @@ public sealed class InterleavingTests(ITestOutputHelper output)
         { "read committed", 3 }, { "repeatable read", 3 }, { "serializable", 3 },
     };
 
-    [ServerTheory(Needs.Postgres)]
+    [TheoryWith(Need.Postgres)]
     [MemberData(nameof(Shapes))]
     public Task A_few_scripts_agree(string level, int sessions) => Compare(level, sessions, count: 6);
 
-    [ServerTheory(Needs.Postgres | Needs.LongTests)]
+    [TheoryWith(Need.Long | Need.Postgres)]
     [MemberData(nameof(Shapes))]
     public Task Many_scripts_agree(string level, int sessions) => Compare(level, sessions, count: 60);
 
-    [ServerTheory(Needs.Postgres)]
+    [TheoryWith(Need.Postgres)]
     [InlineData(false)]
     [InlineData(true)]
     public void Contending_sessions_repeat_exactly(bool isShared)

@@ -13,7 +13,7 @@ public sealed class SharedServerTests
 {
     private const string Leftover = "testbed_run_0123456789abcdef";
 
-    [ServerTheory(Needs.Postgres)]
+    [TheoryWith(Need.Postgres)]
     [InlineData("scram-sha-256")]
     [InlineData("md5")]
     public async Task Parallel_runs_leave_the_data_of_the_server_alone(string method)

@@ -11,7 +11,7 @@ public sealed class UsePostgresTests
 {
     private const string Schema = "create table t (id int primary key, at timestamptz default now());";
 
-    [ServerTheory(Needs.Postgres)]
+    [TheoryWith(Need.Postgres)]
     [InlineData(nameof(QueriesReturnValues))]
     [InlineData(nameof(ServersAndDatabasesAreApart))]
     [InlineData(nameof(RowsComeBeforeTheFirstConnection))]
@@ -24,7 +24,7 @@ public sealed class UsePostgresTests
         Assert.Null(Worlds.Run(GetType(), test, []).World.Violation);
     }
 
-    [ServerTheory(Needs.Postgres)]
+    [TheoryWith(Need.Postgres)]
     [InlineData(nameof(WithoutTheLine), "cluster.UsePostgres(\"orders-db:6543\");")]
     [InlineData(nameof(WithAnotherAddress), "at db:5432, but the test has it only at postgres:5432.")]
     [InlineData(nameof(WithAnotherName), "connected to the database shop, but the test has only shopp there")]

@@ -12,7 +12,7 @@ public sealed class RedisBugTests(ITestOutputHelper output)
 
     public static TheoryData<string> Ways => ["expired-lease", "early-mark"];
 
-    [ServerTheory(Needs.Redis)]
+    [TheoryWith(Need.Redis)]
     [MemberData(nameof(Ways))]
     public void The_bug_is_found_and_its_replay_passes_after_the_fix(string way)
     {
@@ -26,7 +26,7 @@ public sealed class RedisBugTests(ITestOutputHelper output)
         Assert.StartsWith("The replayed run passed", WalletRun.Of(way, hasBug: false, replay).Check());
     }
 
-    [ServerTheory(Needs.Redis | Needs.LongTests)]
+    [TheoryWith(Need.Long | Need.Redis)]
     [MemberData(nameof(Ways))]
     public void Four_of_five_searches_find_the_bug(string way)
     {
@@ -42,7 +42,7 @@ public sealed class RedisBugTests(ITestOutputHelper output)
         Assert.InRange(found.Count, 4, 5);
     }
 
-    [ServerTheory(Needs.Redis | Needs.LongTests)]
+    [TheoryWith(Need.Long | Need.Redis)]
     [MemberData(nameof(Ways))]
     public void The_corrected_worker_passes(string way) => Assert.StartsWith(
         "Ok, passed 200 runs", WalletRun.Of(way, hasBug: false, new() { MaxTest = 200 }).Check());

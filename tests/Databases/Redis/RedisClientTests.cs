@@ -9,7 +9,7 @@ namespace Testbed.Tests.Databases;
 /// <summary>Unchanged client libraries, and the test itself, use the simulated Redis.</summary>
 public sealed class RedisClientTests
 {
-    [ServerTheory(Needs.Redis)]
+    [TheoryWith(Need.Redis)]
     [InlineData("CacheHabits", "resp3", "client 3, Resp3")]
     [InlineData("CacheHabits", "resp2", "client 3, Resp2")]
     [InlineData("OldCacheHabits", "resp3", "client 2, Resp3")]
@@ -17,11 +17,11 @@ public sealed class RedisClientTests
     public void Caches_locks_and_messages_have_virtual_time(string program, string protocol, string first) =>
         Assert.StartsWith("Ok", Check(nameof(Runs.UseAll), program, protocol, first));
 
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void The_test_reads_and_writes_its_servers() =>
         Assert.StartsWith("Ok", Check(nameof(Runs.UseHandles), "", "", ""));
 
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void A_refused_command_fails_the_run_by_its_name()
     {
         var error = Assert.Throws<ClusterPropertyException>(

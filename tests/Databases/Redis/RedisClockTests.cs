@@ -11,7 +11,7 @@ public sealed class RedisClockTests
 {
     private const string Third = "[[s [[1700000000005-0 [n 3]]]]]";
 
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void A_key_lives_until_its_virtual_deadline() => Play("""
         SET a 1 EX 10 -> OK
         PSETEX b 1500 1 -> OK
@@ -36,7 +36,7 @@ public sealed class RedisClockTests
         DBSIZE -> 0
         """);
 
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void A_watched_key_that_expires_aborts_the_transaction() => Play("""
         SET lock me PX 100 -> OK
         WATCH lock -> OK
@@ -47,7 +47,7 @@ public sealed class RedisClockTests
         GET work -> nil
         """);
 
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void A_script_has_the_virtual_clock() => Play("""
         EVAL `redis.call('set', KEYS[1], 1, 'px', ARGV[1]) return redis.call('time')[1]` 1 a 50 -> 1700000000
         +20
@@ -56,7 +56,7 @@ public sealed class RedisClockTests
         EVAL `return redis.call('exists', 'a')` 0 -> 0
         """);
 
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void A_restart_keeps_the_data_and_loses_the_scripts()
     {
         using var bench = new RedisBench();
@@ -69,7 +69,7 @@ public sealed class RedisClockTests
         bench.Play("GET n -> 1");
     }
 
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void Blocked_clients_wake_in_their_order_or_at_their_virtual_timeout() => Play("""
         b: BLPOP x y 0
         c: BLMOVE y z LEFT LEFT 0
@@ -89,7 +89,7 @@ public sealed class RedisClockTests
         EVAL `return redis.call('rpush', 'x', 3)` 0 -> 1, b: [x 3]
         """);
 
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void Stream_ids_and_waits_follow_the_virtual_clock() => Play($"""
         XADD s * n 1 -> 1700000000000-0
         XADD s MAXLEN ~ 100 * n 2 -> 1700000000000-1
@@ -104,7 +104,7 @@ public sealed class RedisClockTests
         XADD s * n 5 -> 1800000000000-5
         """);
 
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void Pending_entries_are_idle_in_virtual_time()
     {
         using var bench = new RedisBench();
@@ -130,7 +130,7 @@ public sealed class RedisClockTests
         Assert.Equal([501, 1], consumers.Select(static one => one.Field("idle")!.Number));
     }
 
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void Messages_reach_the_subscribers_of_channels_and_patterns() => Play("""
         b: SUBSCRIBE news sport -> [[subscribe news 1] [subscribe sport 2]]
         c: PSUBSCRIBE n* -> [[psubscribe n* 1]]
@@ -143,7 +143,7 @@ public sealed class RedisClockTests
         PUBLISH news hi -> 0
         """);
 
-    [ServerTheory(Needs.Redis)]
+    [TheoryWith(Need.Redis)]
     [InlineData("KEYS *")]
     [InlineData("SCAN 0")]
     [InlineData("RANDOMKEY")]
@@ -167,7 +167,7 @@ public sealed class RedisClockTests
         Assert.NotEqual(responses[0], responses[2]);
     }
 
-    [ServerTheory(Needs.Redis)]
+    [TheoryWith(Need.Redis)]
     [InlineData("SCAN", "DEL", "key")]
     [InlineData("SSCAN set", "SREM set", "member")]
     public void A_scan_returns_each_item_while_others_are_removed(string scan, string remove, string stem)
@@ -187,7 +187,7 @@ public sealed class RedisClockTests
         Assert.InRange(pages, 20, 30);
     }
 
-    [ServerTheory(Needs.Redis)]
+    [TheoryWith(Need.Redis)]
     [InlineData("CONFIG SET timeout 1", "CONFIG SET")]
     [InlineData("CLIENT LIST", "CLIENT LIST")]
     [InlineData("OBJECT IDLETIME a", "OBJECT IDLETIME")]

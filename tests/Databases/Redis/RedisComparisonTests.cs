@@ -13,7 +13,7 @@ public sealed class RedisComparisonTests
 {
     private const int CommandCount = 2_500;
 
-    [ServerTheory(Needs.Redis)]
+    [TheoryWith(Need.Redis)]
     [InlineData(1, false)]
     [InlineData(2, true)]
     public void Generated_commands_of_two_clients_get_the_real_responses(ulong seed, bool isResp3)
@@ -43,7 +43,7 @@ public sealed class RedisComparisonTests
         }
     }
 
-    [ServerTheory(Needs.Redis | Needs.LongTests)]
+    [TheoryWith(Need.Long | Need.Redis)]
     [InlineData(false)]
     [InlineData(true)]
     public void Many_more_generated_commands_get_the_real_responses(bool isResp3)
@@ -55,7 +55,7 @@ public sealed class RedisComparisonTests
     }
 
     /// <summary>A key that the bridge overlooked would reach the data of others on a shared server.</summary>
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void The_bridge_finds_each_key_that_the_server_finds()
     {
         string[] tails =

@@ -10,7 +10,7 @@ namespace Testbed.Tests.Databases;
 /// <summary>A server of the test's own plays the one in TESTBED_REDIS, with data of other users.</summary>
 public sealed class SharedRedisTests
 {
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void Runs_see_and_change_neither_the_data_of_others_nor_each_other()
     {
         using var shared = new SharedServer();
@@ -47,7 +47,7 @@ public sealed class SharedRedisTests
         Assert.Equal("[pong ]", RedisBench.Show(listener.Ask("PING")));    // and no message before it
     }
 
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void A_run_removes_the_keys_of_a_killed_run_but_not_those_of_a_running_one()
     {
         using var shared = new SharedServer();
@@ -66,7 +66,7 @@ public sealed class SharedRedisTests
         Assert.Equal(["mine", "precious", "runs"], names.Order());
     }
 
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void A_server_that_would_evict_the_keys_of_others_is_refused()
     {
         using var shared = new SharedServer();
@@ -78,7 +78,7 @@ public sealed class SharedRedisTests
         Assert.Equal("[precious]", shared.Ask("KEYS *"));
     }
 
-    [ServerFact(Needs.Redis)]
+    [FactWith(Need.Redis)]
     public void The_login_and_the_database_of_the_address_are_used()
     {
         using var shared = new SharedServer();

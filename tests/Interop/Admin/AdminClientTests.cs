@@ -12,7 +12,7 @@ public sealed class AdminClientTests(BrokerFixture fixture) : IClassFixture<Brok
 {
     private readonly BrokerProcess _broker = fixture.Broker;
 
-    [ClientFact(Clients.KafkaJs)]
+    [FactWith(Need.KafkaJs)]
     public Task The_admin_client_of_kafkajs_does_all_it_can() => Holds(
         Clients.NodeCommand("admin.mjs", _broker),
         "describeCluster",
@@ -27,7 +27,7 @@ public sealed class AdminClientTests(BrokerFixture fixture) : IClassFixture<Brok
         "deleteTopicRecords",
         "deleteTopics");
 
-    [ClientFact(Clients.KafkaPython)]
+    [FactWith(Need.KafkaPython)]
     public Task The_admin_client_of_kafka_python_does_all_it_can() => Holds(
         Clients.PythonCommand(Clients.KafkaPython, "admin_kafka_python.py", _broker),
         "describe_cluster",
@@ -38,7 +38,7 @@ public sealed class AdminClientTests(BrokerFixture fixture) : IClassFixture<Brok
         "describe_configs",
         "delete_topics");
 
-    [ClientFact(Clients.ConfluentPython)]
+    [FactWith(Need.ConfluentPython)]
     public Task The_admin_client_of_librdkafka_does_all_it_can() => Holds(
         Clients.PythonCommand(Clients.ConfluentPython, "admin_confluent.py", _broker),
         "create_topics",

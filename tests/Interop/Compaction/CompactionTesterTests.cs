@@ -11,7 +11,7 @@ public sealed class CompactionTesterTests
     private static readonly string[] Settings =
         ["log.cleaner.backoff.ms=100", "log.segment.bytes=1048576", "log.cleaner.min.cleanable.ratio=0.01"];
 
-    [LongClientFact(Clients.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task Kafkas_tester_finds_the_latest_value_of_every_key()
     {
         await using var broker = await BrokerProcess.Start(Settings);

@@ -38,7 +38,7 @@ public sealed class ConformanceTests(ConformanceFixture shared) : IClassFixture<
     }
 
     /// <summary>Checks the player and the recordings, also those of the listed differences.</summary>
-    [LongClientFact(Clients.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task Kafka_gives_the_recorded_responses_on_one_node()
     {
         var results = new List<ScenarioResult>();

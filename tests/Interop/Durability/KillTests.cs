@@ -10,7 +10,7 @@ public sealed class KillTests
     private const int KillCount = 5;
     private const int AcknowledgedBetween = 500;
 
-    [ClientTheory(Clients.ConfluentPython, Clients.Kcat)]
+    [TheoryWith(Need.ConfluentPython | Need.Kcat)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Nothing_acknowledged_is_missing_after_five_kills(bool isIdempotent)

@@ -22,7 +22,7 @@ public sealed class StopTests
         Assert.InRange(took, TimeSpan.Zero, Promptly);
     }
 
-    [ClientFact(Clients.ConfluentPython, Clients.Kcat)]
+    [FactWith(Need.ConfluentPython | Need.Kcat)]
     public async Task A_busy_broker_stops_with_zero_at_once_and_goes_on_where_it_was()
     {
         await using var broker = await BrokerProcess.Start($"num.partitions={BrokerFixture.PartitionCount}");

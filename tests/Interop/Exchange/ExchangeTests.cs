@@ -7,7 +7,7 @@ namespace Testbed.Tests.Interop;
 /// <summary>Ten thousand records, written by one client and read by the others.</summary>
 public sealed class ExchangeTests(BrokerFixture fixture) : IClassFixture<BrokerFixture>
 {
-    [ClientTheory(Clients.Kcat, Clients.ConfluentPython, Clients.KafkaPython)]
+    [TheoryWith(Need.Kcat | Need.ConfluentPython | Need.KafkaPython)]
     [Exchange(ExchangeWriter.KafkaJs, "none")]
     [Exchange(ExchangeWriter.KafkaJs, "gzip")]
     [Exchange(ExchangeWriter.KafkaPython, "none", isLong: true)]

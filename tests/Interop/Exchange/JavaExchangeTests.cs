@@ -16,7 +16,7 @@ public sealed class JavaExchangeTests(BrokerFixture fixture) : IClassFixture<Bro
 
     private readonly BrokerProcess _broker = fixture.Broker;
 
-    [ClientTheory(Clients.JavaTools, Clients.KafkaPython)]
+    [TheoryWith(Need.JavaTools | Need.KafkaPython)]
     [Exchange(ExchangeWriter.KafkaJs, "none", isLong: true)]
     [Exchange(ExchangeWriter.KafkaJs, "gzip")]
     [Exchange(ExchangeWriter.KafkaPython, "snappy", isLong: true)]
@@ -41,7 +41,7 @@ public sealed class JavaExchangeTests(BrokerFixture fixture) : IClassFixture<Bro
         ExchangeCheck.Same(sent, read, during, nameof(ExchangeReader.JavaConsole));
     }
 
-    [ClientTheory(Clients.JavaTools, Clients.Kcat, Clients.KafkaPython, Clients.ConfluentPython)]
+    [TheoryWith(Need.JavaTools | Need.Kcat | Need.KafkaPython | Need.ConfluentPython)]
     [Exchange(ExchangeWriter.JavaConsole, "none", isLong: true)]
     [Exchange(ExchangeWriter.JavaConsole, "snappy")]
     [Exchange(ExchangeWriter.JavaConsole, "lz4", isLong: true)]
@@ -63,7 +63,7 @@ public sealed class JavaExchangeTests(BrokerFixture fixture) : IClassFixture<Bro
         }
     }
 
-    [ClientFact(Clients.JavaTools, Clients.Kcat, Clients.KafkaPython, Clients.ConfluentPython)]
+    [FactWith(Need.JavaTools | Need.Kcat | Need.KafkaPython | Need.ConfluentPython)]
     public async Task What_Kafkas_verifiable_producer_had_acknowledged_all_read_where_it_was_said_to_be()
     {
         const string Topic = "from-java-verifiable";

@@ -23,7 +23,7 @@ public sealed class GroupHandoverTests(ITestOutputHelper output)
         "group.streams.heartbeat.interval.ms=500", "group.streams.min.heartbeat.interval.ms=500",
     ];
 
-    [LongClientFact(Clients.Kcat, Clients.JavaTools)]
+    [FactWith(Need.Long | Need.Kcat | Need.JavaTools)]
     public async Task Both_kinds_of_group_continue_at_the_right_records()
     {
         await using var kafka = await KafkaNode.Start(Settings);

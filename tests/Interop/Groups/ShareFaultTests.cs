@@ -17,7 +17,7 @@ public sealed class ShareFaultTests(ITestOutputHelper output)
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
 
-    [LongClientFact(Clients.Kcat, Clients.JavaTools)]
+    [FactWith(Need.Long | Need.Kcat | Need.JavaTools)]
     public async Task Five_share_consumers_on_two_partitions_process_every_record()
     {
         await using var cluster = await ClusterProcesses.Start(

@@ -16,7 +16,7 @@ public sealed class AutoCreateTests
     /// So many partitions take a while to open. A client that hears of a leader before has its requests
     /// refused, and those that it sends again overtake one another.
     /// </summary>
-    [ClientFact(Clients.Kcat)]
+    [FactWith(Need.Kcat)]
     public async Task A_client_hears_of_a_leader_when_it_serves_and_not_before()
     {
         await using var broker = await BrokerProcess.Start($"num.partitions={PartitionCount}");

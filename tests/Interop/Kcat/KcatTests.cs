@@ -18,7 +18,7 @@ public sealed class KcatTests(BrokerFixture fixture) : IClassFixture<BrokerFixtu
 
     private readonly BrokerProcess _broker = fixture.Broker;
 
-    [ClientFact(Clients.Kcat)]
+    [FactWith(Need.Kcat)]
     public async Task Kcat_lists_the_broker_and_its_topics()
     {
         await Produce("listed", "a line\n");
@@ -35,7 +35,7 @@ public sealed class KcatTests(BrokerFixture fixture) : IClassFixture<BrokerFixtu
         Assert.All(partitions, static one => Assert.Equal(1, one.GetProperty("leader").GetInt32()));
     }
 
-    [ClientTheory(Clients.Kcat)]
+    [TheoryWith(Need.Kcat)]
     [InlineData("none")]
     [InlineData("gzip")]
     [InlineData("snappy")]
@@ -59,7 +59,7 @@ public sealed class KcatTests(BrokerFixture fixture) : IClassFixture<BrokerFixtu
         Assert.Equal(codec != "none", stored < sent.Length);
     }
 
-    [ClientFact(Clients.Kcat)]
+    [FactWith(Need.Kcat)]
     public async Task Keys_and_headers_come_back_with_their_records()
     {
         await RunWith(
@@ -77,7 +77,7 @@ public sealed class KcatTests(BrokerFixture fixture) : IClassFixture<BrokerFixtu
         Assert.Equal([0, 1, 2, 3], records.Select(static one => one.GetProperty("offset").GetInt32()));
     }
 
-    [ClientFact(Clients.Kcat, Clients.ConfluentPython)]
+    [FactWith(Need.Kcat | Need.ConfluentPython)]
     public async Task Offsets_are_found_by_timestamp()
     {
         // Out of order on purpose: the answer is the first record at or after the time.

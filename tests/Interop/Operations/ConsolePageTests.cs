@@ -28,7 +28,7 @@ public sealed class ConsolePageTests
         "deletes a subject in two steps", "signs out", "shows denials", "runs no text and asks no other host",
     ];
 
-    [ClientFact(Clients.Chromium)]
+    [FactWith(Need.Chromium)]
     public async Task Every_page_works_by_keyboard_in_both_widths_and_colours()
     {
         await using var cluster = await ClusterProcesses.Start(
@@ -43,7 +43,7 @@ public sealed class ConsolePageTests
         Assert.Equal(Steps, script.Result().Succeeded().Lines);
     }
 
-    [ClientFact(Clients.Chromium)]
+    [FactWith(Need.Chromium)]
     public async Task Share_groups_and_streams_groups_have_their_own_details()
     {
         await using var broker = await BrokerProcess.Start(
@@ -64,7 +64,7 @@ public sealed class ConsolePageTests
             script.Result().Succeeded(broker).Lines);
     }
 
-    [ClientFact(Clients.Chromium)]
+    [FactWith(Need.Chromium)]
     public async Task An_administrator_manages_schemas_access_and_deletions_and_another_user_is_denied()
     {
         await using var broker = await BrokerProcess.Start(

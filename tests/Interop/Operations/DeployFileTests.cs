@@ -12,14 +12,14 @@ public sealed class DeployFileTests
 {
     internal static readonly string Folder = Path.Combine(RepositoryFolder.Root, "runner", "Deploy");
 
-    [ClientFact(Clients.KafkaJs)]
+    [FactWith(Need.KafkaJs)]
     public async Task The_manifests_fit_the_schema_of_Kubernetes() => Assert.Equal(
         ["Service", "Service", "PodDisruptionBudget", "StatefulSet"],
         (await ClientProgram.Run(
             Clients.NodeCommand("manifests.mjs", Path.Combine(Folder, "kubernetes.yaml"))))
             .Succeeded().Lines);
 
-    [LongClientFact(Clients.Prometheus)]
+    [FactWith(Need.Long | Need.Prometheus)]
     public async Task Prometheus_has_data_for_every_panel_and_computes_the_lag()
     {
         await using var broker = await BrokerProcess.Start();
@@ -61,7 +61,7 @@ public sealed class DeployFileTests
             static it => it.Contains("\"value\""));
     }
 
-    [ClientFact(Clients.Prometheus)]
+    [FactWith(Need.Prometheus)]
     public async Task Prometheus_accepts_the_rules() => Assert.Contains(
         "SUCCESS",
         (await ClientProgram.Run(

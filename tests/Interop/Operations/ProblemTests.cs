@@ -16,7 +16,7 @@ public sealed class ProblemTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
-    [MountTheory]
+    [TheoryWith(Need.Mount)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_full_or_lost_disk_shows(bool isLost)
@@ -135,7 +135,7 @@ public sealed class ProblemTests
         Task<ClientRun> Run(params string[] words) => ClientProgram.Run(cluster.TestbedCommand(words));
     }
 
-    [SeparateNetworksTheory]
+    [TheoryWith(Need.SeparateNetworks)]
     [InlineData(3)]
     public async Task A_cut_network_shows_on_both_sides(int cut)
     {
@@ -153,7 +153,7 @@ public sealed class ProblemTests
             node, CommandLine.Of("curl", "--noproxy", "*", cluster.Node(node).HttpUrl + path)))).Text;
     }
 
-    [LongClientFact]
+    [FactWith(Need.Long)]
     public async Task A_slow_follower_shows()
     {
         await using var cluster = await ClusterProcesses.Start(new LoopbackNetwork());
@@ -179,7 +179,7 @@ public sealed class ProblemTests
             (await ClientProgram.Run(cluster.TestbedCommand(arguments))).Succeeded();
     }
 
-    [LongClientFact]
+    [FactWith(Need.Long)]
     public async Task A_lack_of_descriptors_shows()
     {
         await using var broker =
@@ -194,7 +194,7 @@ public sealed class ProblemTests
         await Deadline.Until(() => http.Send("/api/topics", null), static it => it == (200, "[]"));
     }
 
-    [DescriptorLimitFact]
+    [FactWith(Need.DescriptorLimit)]
     public async Task The_first_request_during_a_lack_of_descriptors_gets_the_fix()
     {
         await using var broker =
@@ -212,7 +212,7 @@ public sealed class ProblemTests
         await Deadline.Until(() => http.Send("/health/ready", null), static it => it.Status == 200);
     }
 
-    [DescriptorLimitFact]
+    [FactWith(Need.DescriptorLimit)]
     public async Task A_lack_of_descriptors_shows_after_the_limit_of_a_running_node_was_lowered()
     {
         await using var broker = await BrokerProcess.Start();
@@ -228,7 +228,7 @@ public sealed class ProblemTests
         Assert.Equal(0, (await broker.Stop()).ExitCode);
     }
 
-    [LongClientFact]
+    [FactWith(Need.Long)]
     public async Task A_node_whose_logs_take_all_descriptors_still_serves_a_browser()
     {
         // A node refuses more partitions than its limit allows, so the limit falls after their creation.
@@ -252,7 +252,7 @@ public sealed class ProblemTests
         Assert.Equal(0, (await broker.Stop()).ExitCode);
     }
 
-    [LongClientFact(Clients.FakeTime)]
+    [FactWith(Need.Long | Need.FakeTime)]
     public async Task A_jump_of_the_clock_shows()
     {
         using var folder = new TemporaryFolder();

@@ -18,12 +18,12 @@ public sealed class ProcedureTests
         ["rolling-upgrade", "add-node", "remove-node", "replace-disk", "backup and restore"],
         await Run("maintain"));
 
-    [LongClientFact]
+    [FactWith(Need.Long)]
     public async Task The_procedures_notice_a_separate_controller_that_is_down() => Assert.Equal(
         ["rolling-upgrade stops", "a lost controller is replaced", "a lost vote is reported"],
         await Run("separate"));
 
-    [LongClientFact(Clients.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task MirrorMaker_brings_topics_and_offsets_from_Kafka() =>
         Assert.Equal(["mirror-from-kafka"], await Run("mirror", KafkaLauncher.Path!));
 

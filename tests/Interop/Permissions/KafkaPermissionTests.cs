@@ -20,7 +20,7 @@ namespace Testbed.Tests.Interop;
 /// </summary>
 public sealed class KafkaPermissionTests
 {
-    [LongClientFact(Clients.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task Kafka_requires_the_recorded_permissions()
     {
         var port = KafkaPort.Free(nodeCount: 2);

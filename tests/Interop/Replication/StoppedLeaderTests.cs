@@ -7,7 +7,7 @@ namespace Testbed.Tests.Interop;
 /// <summary>Processes of leaders end, or stand still until others lead.</summary>
 public sealed class StoppedLeaderTests(ITestOutputHelper output)
 {
-    [ClientTheory(Clients.Kcat)]
+    [TheoryWith(Need.Kcat)]
     [InlineData(LeaderFault.Killed)]
     [InlineData(LeaderFault.Held)]
     public async Task Every_record_is_on_all_replicas_once_though_leaders_stop(LeaderFault fault)

@@ -7,7 +7,7 @@ namespace Testbed.Tests.Interop;
 /// <summary>Leaders lose their network, in one direction or in both.</summary>
 public sealed class UnreachableLeaderTests(ITestOutputHelper output)
 {
-    [SeparateNetworksTheory(Clients.Kcat)]
+    [TheoryWith(Need.SeparateNetworks | Need.Kcat)]
     [InlineData(LeaderFault.Muted)]
     [InlineData(LeaderFault.CutOff)]
     public async Task Every_record_is_on_all_replicas_once_though_leaders_are_out_of_reach(LeaderFault fault)

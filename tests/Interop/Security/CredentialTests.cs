@@ -52,7 +52,7 @@ public sealed class CredentialTests(SecureFixture fixture)
             ]));
     }
 
-    [LongClientFact(Clients.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task User_of_Kafkas_configs_tool_logs_in_until_it_is_deleted()
     {
         var (admin, dave) = (_cluster.At("SASL_SSL", Scram) with { User = "admin" }, "d=a,ve");
@@ -114,7 +114,7 @@ public sealed class CredentialTests(SecureFixture fixture)
         await Assert.ThrowsAnyAsync<IOException>(silent.Receive);
     }
 
-    [LongClientFact]
+    [FactWith(Need.Long)]
     public async Task Cluster_with_SCRAM_among_its_nodes_serves_after_a_full_restart()
     {
         await Task.WhenAll(_cluster.Nodes.Select(static node => node.Stop()));
@@ -123,7 +123,7 @@ public sealed class CredentialTests(SecureFixture fixture)
         Assert.DoesNotContain("cannot log in", _cluster.Log);
     }
 
-    [LongClientFact]
+    [FactWith(Need.Long)]
     public async Task Node_loads_the_providers_new_key_after_the_first_token_with_it()
     {
         await using var node = await SecureNodes.Start(1);
@@ -131,7 +131,7 @@ public sealed class CredentialTests(SecureFixture fixture)
         await Reaches(node.At("SASL_SSL", Login.Bearer), "ok");
     }
 
-    [LongClientFact]
+    [FactWith(Need.Long)]
     public async Task Nodes_log_in_at_each_other_with_PLAIN_and_OAUTHBEARER_and_certificates()
     {
         await using var cluster = await SecureNodes.Start(
@@ -164,7 +164,7 @@ public sealed class CredentialTests(SecureFixture fixture)
             _cluster.At("SASL_SSL", Scram) with { User = user }, ["delegation-tokens", .. flags]));
     }
 
-    [LongClientFact(Clients.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task Delegation_token_logs_in_as_its_owner_until_it_is_expired()
     {
         const string Tokens = "delegation-tokens";

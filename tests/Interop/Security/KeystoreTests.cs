@@ -279,7 +279,7 @@ public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
         }
     }
 
-    [LongClientFact(Clients.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task Keystores_of_openssl_are_set_by_Kafkas_configs_tool()
     {
         var (key, certificate) = (_node.PathOf("openssl.key"), _node.PathOf("openssl.crt"));
@@ -302,7 +302,7 @@ public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
         await Serves("openssl");
     }
 
-    [LongClientFact(Clients.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task Stores_of_keytool_are_read()
     {
         var (keys, trusted) = (_node.PathOf("keys.jks"), _node.PathOf("trusted.p12"));

@@ -33,20 +33,20 @@ public sealed class LoginTests(SecureFixture fixture, ITestOutputHelper output)
         new(OfOpenSsl, "SASL authentication error", "Topic authorization failed");
 
     /// <summary>Debian's librdkafka cannot request tokens, so kcat can only make unsigned ones.</summary>
-    [ClientFact(Clients.Kcat)]
+    [FactWith(Need.Kcat)]
     public async Task Kcat_logs_in_or_is_refused()
     {
         var logins = WithValidTokens();
         Check(logins, await Each(logins, 8, Kcat), OfLibrdkafka);
     }
 
-    [ClientFact(Clients.ConfluentPython)]
+    [FactWith(Need.ConfluentPython)]
     public Task Confluent_python_logs_in_or_is_refused() => RunScript(
         Clients.PythonCommand(Clients.ConfluentPython, "login_confluent.py", SecureNodes.Topic),
         OfLibrdkafka);
 
     /// <summary>This client sends SaslHandshake v0 and bare messages, so a refusal is a close.</summary>
-    [ClientFact(Clients.KafkaPython)]
+    [FactWith(Need.KafkaPython)]
     public async Task Kafka_python_logs_in()
     {
         var logins = fixture.Logins.Where(static login => login.Refusal == Refusal.None).ToList();
@@ -54,7 +54,7 @@ public sealed class LoginTests(SecureFixture fixture, ITestOutputHelper output)
         Check(logins, Parse(await ClientProgram.Run(command, Json(logins))), new("", "", ""));
     }
 
-    [ClientFact(Clients.KafkaJs)]
+    [FactWith(Need.KafkaJs)]
     public Task Kafkajs_logs_in_or_is_refused() => RunScript(
         Clients.NodeCommand("login.mjs", SecureNodes.Topic),
         new(OfOpenSsl, "KafkaJSSASLAuthenticationError", "Topic authorization failed"));
@@ -66,7 +66,7 @@ public sealed class LoginTests(SecureFixture fixture, ITestOutputHelper output)
         Check(logins, await Each(logins, 8, ConfluentLogin.Try), OfLibrdkafka);
     }
 
-    [LongClientFact(Clients.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task Java_client_logs_in_and_reauthenticates_or_is_refused()
     {
         var logins = WithValidTokens();
@@ -93,7 +93,7 @@ public sealed class LoginTests(SecureFixture fixture, ITestOutputHelper output)
         Check(logins, await Each(logins, 2, Testbed), errors);
     }
 
-    [LongClientFact]
+    [FactWith(Need.Long)]
     public async Task Testbed_refuses_a_certificate_that_does_not_name_the_host()
     {
         var login = fixture.Node.At("NAMELESS");
@@ -108,7 +108,7 @@ public sealed class LoginTests(SecureFixture fixture, ITestOutputHelper output)
     /// Only the long test tries every login. The short one uses a certificate of an intermediate authority,
     /// with which Java's second connection tries to resume the TLS session of its first.
     /// </summary>
-    [ClientFact(Clients.JavaTools)]
+    [FactWith(Need.JavaTools)]
     public async Task Kafkas_topics_tool_logs_in_or_is_refused()
     {
         var logins = WithValidTokens()

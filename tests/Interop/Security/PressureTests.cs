@@ -30,7 +30,7 @@ public sealed class PressureTests(SecureFixture fixture, ITestOutputHelper outpu
     [Fact]
     public Task Slow_reader_gets_large_fetches_intact() => ReadSlowly(fixture.Node);
 
-    [LongClientFact]
+    [FactWith(Need.Long)]
     public Task Slow_reader_gets_large_fetches_intact_with_pipelines() =>
         ReadSlowlyAndLogIn("socket.transport=pipelines");
 

@@ -9,7 +9,7 @@ public sealed class HostNameTests
     private const string Name = "kafka-1.example.test";
     private const string Rename = $"hostname {Name} && exec \"$0\" \"$@\"";
 
-    [OwnHostNameFact]
+    [FactWith(Need.OwnHostName)]
     public async Task The_domain_of_the_machine_is_advertised_too()
     {
         await using var broker = await BrokerProcess.StartAt(

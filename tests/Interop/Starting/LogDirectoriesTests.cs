@@ -11,7 +11,7 @@ namespace Testbed.Tests.Interop;
 /// </summary>
 public sealed class LogDirectoriesTests
 {
-    [ClientFact(Clients.Kcat)]
+    [FactWith(Need.Kcat)]
     public async Task Another_order_of_the_directories_finds_everything_again()
     {
         using var folder = new TemporaryFolder();
@@ -26,7 +26,7 @@ public sealed class LogDirectoriesTests
         Assert.Equal("one\ntwo\nthree\n", read.Succeeded(broker).Text);
     }
 
-    [ClientFact(Clients.Kcat)]
+    [FactWith(Need.Kcat)]
     public async Task A_start_without_the_directory_of_the_metadata_is_refused_and_changes_nothing()
     {
         using var folder = new TemporaryFolder();
@@ -42,7 +42,7 @@ public sealed class LogDirectoriesTests
         await Refused(folder, b, "has partitions and no meta.properties");
     }
 
-    [ClientFact(Clients.Kcat)]
+    [FactWith(Need.Kcat)]
     public async Task A_start_one_folder_above_the_data_is_refused()
     {
         using var folder = new TemporaryFolder();
@@ -51,7 +51,7 @@ public sealed class LogDirectoriesTests
         await Refused(folder, folder.Path, "kafka-log1 has that of node 1");
     }
 
-    [ClientFact(Clients.Kcat)]
+    [FactWith(Need.Kcat)]
     public async Task A_node_with_its_metadata_in_log_dirs_starts_with_an_unusable_metadata_directory()
     {
         using var folder = new TemporaryFolder();

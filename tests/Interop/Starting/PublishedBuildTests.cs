@@ -13,13 +13,13 @@ public sealed partial class PublishedBuildTests
     [GeneratedRegex("""wall\w*(=|":)[0-9.]+""", RegexOptions.ExplicitCapture, 1_000)]
     private static partial Regex WallTime { get; }
 
-    [LongClientFact]
+    [FactWith(Need.Long)]
     public Task The_single_file_prints_the_same() => PublishAndCompare();
 
-    [LongClientFact]
+    [FactWith(Need.Long)]
     public Task The_native_simulator_prints_the_same() => PublishAndCompare("-p:SimulatorOnly=true");
 
-    [LongClientFact]
+    [FactWith(Need.Long)]
     public Task The_build_for_small_memory_prints_the_same() => PublishAndCompare("-p:SmallMemory=true");
 
     private static async Task PublishAndCompare(params string[] flags)

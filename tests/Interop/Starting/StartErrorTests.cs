@@ -60,7 +60,7 @@ public sealed class StartErrorTests(BrokerFixture fixture) : IClassFixture<Broke
         Assert.Equal(1, run.ExitCode);
     }
 
-    [UnprivilegedFact]
+    [FactWith(Need.OrdinaryUser)]
     public async Task A_directory_that_may_not_be_written_is_named()
     {
         using var folder = await UsedDirectory();

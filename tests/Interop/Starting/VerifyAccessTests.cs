@@ -8,7 +8,7 @@ namespace Testbed.Tests.Interop;
 /// <summary>`testbed log` on what its user may not read: a sentence, not a stack trace.</summary>
 public sealed class VerifyAccessTests
 {
-    [UnprivilegedFact]
+    [FactWith(Need.OrdinaryUser)]
     public async Task A_partition_that_may_not_be_read_is_a_problem()
     {
         using var folder = new TemporaryFolder();

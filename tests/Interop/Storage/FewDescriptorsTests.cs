@@ -19,7 +19,7 @@ public sealed class FewDescriptorsTests
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
 
-    [DescriptorLimitFact(Clients.ConfluentPython, Clients.Kcat)]
+    [FactWith(Need.DescriptorLimit | Need.ConfluentPython | Need.Kcat)]
     public async Task Idle_connections_take_no_descriptor_that_a_file_needs()
     {
         // Segments and checkpoints are new files all the time.
@@ -44,7 +44,7 @@ public sealed class FewDescriptorsTests
         Assert.Equal(0, (await broker.Stop()).ExitCode);
     }
 
-    [DescriptorLimitFact(Clients.Kcat)]
+    [FactWith(Need.DescriptorLimit | Need.Kcat)]
     public async Task A_broker_whose_logs_take_all_descriptors_lives_stops_and_goes_on_with_more()
     {
         var descriptorsMax = 4 * DescriptorsMax;

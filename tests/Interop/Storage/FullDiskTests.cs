@@ -24,7 +24,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
-    [MountTheory(Clients.ConfluentPython, Clients.Kcat)]
+    [TheoryWith(Need.Mount | Need.ConfluentPython | Need.Kcat)]
     [InlineData("replicated")]
     [InlineData("fsync")]
     public async Task A_full_disk_refuses_at_once_and_keeps_what_it_had(string durability)
@@ -63,7 +63,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
             .First(index => Directory.Exists(Path.Combine(directory, $"{Topic}-{index}")));
     }
 
-    [MountTheory(Clients.ConfluentPython, Clients.Kcat)]
+    [TheoryWith(Need.Mount | Need.ConfluentPython | Need.Kcat)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_only_disk_takes_writes_again_after_a_lower_retention(bool isFilledByAnother)

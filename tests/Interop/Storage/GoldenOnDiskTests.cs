@@ -28,7 +28,7 @@ public sealed class GoldenOnDiskTests
         await LogVerification.Passes(copy.Path, partitions.Count);
     }
 
-    [ClientTheory(Clients.JavaTools)]
+    [TheoryWith(Need.JavaTools)]
     [InlineData("single-clean/data1")]
     [InlineData("single-killed/data1")]
     [InlineData("cluster3-clean/data2")]
@@ -50,7 +50,7 @@ public sealed class GoldenOnDiskTests
         Assert.Empty(KafkaDumpTool.ComplaintsIn(await KafkaDumpTool.Producers(copy.Path)));
     }
 
-    [ClientFact(Clients.JavaTools)]
+    [FactWith(Need.JavaTools)]
     public async Task Kafka_complains_of_a_damaged_directory()
     {
         await using var copy = new GoldenCopy("single-damaged/before");

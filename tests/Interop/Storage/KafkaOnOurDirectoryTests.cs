@@ -14,7 +14,7 @@ public sealed class KafkaOnOurDirectoryTests
     private const string Topic = "taken-over";
     private const int RecordCount = 1000;
 
-    [ClientFact(Clients.JavaTools, Clients.Kcat)]
+    [FactWith(Need.JavaTools | Need.Kcat)]
     public async Task Kafka_starts_on_our_directory_and_serves_what_is_in_it()
     {
         await using var broker = await BrokerProcess.Start();

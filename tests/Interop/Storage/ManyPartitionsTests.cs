@@ -20,7 +20,7 @@ public sealed class ManyPartitionsTests(ITestOutputHelper output)
     private const long ResidentMibMax = 250;       // the same, and 30 for each further
     private const int OtherDescriptorsMax = 500;
 
-    [LongClientFact(Clients.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task A_node_with_many_partitions_starts_soon_and_within_its_descriptors()
     {
         var thousands =

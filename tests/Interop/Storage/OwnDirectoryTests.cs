@@ -16,7 +16,7 @@ public sealed class OwnDirectoryTests
     private static readonly string[] Codecs = ["none", "gzip", "snappy", "lz4", "zstd"];
     private static readonly byte[] Lines = MakeLines();
 
-    [LongClientFact(Clients.Kcat, Clients.JavaTools)]
+    [FactWith(Need.Long | Need.Kcat | Need.JavaTools)]
     public async Task Kafka_accepts_every_file_after_a_clean_stop_and_every_segment_after_a_kill()
     {
         await using var broker = await BrokerProcess.Start();

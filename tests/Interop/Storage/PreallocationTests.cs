@@ -14,7 +14,7 @@ public sealed class PreallocationTests
     private const int SegmentCount = 5;
 
     /// <summary>As with Kafka, whose segment is a sparse file then.</summary>
-    [MountTheory(Clients.Kcat)]
+    [TheoryWith(Need.Mount | Need.Kcat)]
     [InlineData(1)]
     [InlineData(DiskMib - 1)]
     [InlineData(DiskMib + 1)]
@@ -37,7 +37,7 @@ public sealed class PreallocationTests
         }
     }
 
-    [MountTheory(Clients.Kcat)]
+    [TheoryWith(Need.Mount | Need.Kcat)]
     [InlineData("replicated")]
     [InlineData("fsync")]
     public async Task Space_that_a_segment_does_not_need_is_given_back_when_it_ends(string durability)

@@ -11,7 +11,7 @@ public sealed class ReadOnlyDirectoryTests
 {
     private const int DiskMib = 8;
 
-    [MountTheory(Clients.Kcat)]
+    [TheoryWith(Need.Mount | Need.Kcat)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_broker_starts_without_it_unless_it_has_the_metadata(bool hasMetadata)

@@ -31,7 +31,7 @@ public sealed class ConnectTests
         "offset.storage.partitions=3",
     ];
 
-    [LongClientFact(Clients.Kcat, Clients.JavaTools)]
+    [FactWith(Need.Long | Need.Kcat | Need.JavaTools)]
     public async Task A_distributed_worker_copies_each_line_of_a_file_exactly_once()
     {
         using var folder = new TemporaryFolder();
@@ -58,7 +58,7 @@ public sealed class ConnectTests
         });
     }
 
-    [LongClientFact(Clients.Kcat, Clients.JavaTools)]
+    [FactWith(Need.Long | Need.Kcat | Need.JavaTools)]
     public async Task MirrorMaker_copies_each_record_exactly_once()
     {
         using var folder = new TemporaryFolder();

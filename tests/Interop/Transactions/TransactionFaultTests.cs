@@ -7,20 +7,20 @@ namespace Testbed.Tests.Interop;
 public sealed class TransactionFaultTests(TransactionsUnderFaults run, ITestOutputHelper output)
     : IClassFixture<TransactionsUnderFaults>
 {
-    [ClientFact(Clients.Kcat, Clients.JavaTools)]
+    [FactWith(Need.Kcat | Need.JavaTools)]
     public void Kafka_Streams_counts_each_word_exactly_once() => Check(ProcessorKind.Streams);
 
-    [ClientFact(Clients.Kcat, Clients.JavaTools)]
+    [FactWith(Need.Kcat | Need.JavaTools)]
     public void A_streams_group_counts_each_word_exactly_once() => Check(ProcessorKind.StreamsGroup);
 
-    [ClientFact(Clients.Kcat, Clients.JavaTools)]
+    [FactWith(Need.Kcat | Need.JavaTools)]
     public void The_Java_client_copies_each_record_exactly_once() => Check(ProcessorKind.JavaCopier);
 
-    [ClientFact(Clients.Kcat, Clients.ConfluentPython)]
+    [FactWith(Need.Kcat | Need.ConfluentPython)]
     public void Confluents_Python_client_copies_each_record_exactly_once() =>
         Check(ProcessorKind.ConfluentPython);
 
-    [ClientFact(Clients.Kcat)]
+    [FactWith(Need.Kcat)]
     public void Confluents_DotNet_client_copies_each_record_exactly_once() =>
         Check(ProcessorKind.ConfluentDotNet);
 

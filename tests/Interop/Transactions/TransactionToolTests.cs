@@ -9,7 +9,7 @@ public sealed class TransactionToolTests(ITestOutputHelper output)
 {
     private const string Copier = nameof(ProcessorKind.JavaCopier);
 
-    [LongClientFact(Clients.Kcat, Clients.JavaTools)]
+    [FactWith(Need.Long | Need.Kcat | Need.JavaTools)]
     public async Task Java_clients_stay_exactly_once_while_the_transaction_version_changes()
     {
         await using var run = await ExactlyOnceRun.Start();

@@ -12,10 +12,10 @@ namespace Testbed.Tests.Interop;
 /// </summary>
 public sealed class MigrationTests
 {
-    [LongClientFact(Clients.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public Task A_static_quorum_moves_and_returns() => Migrate("static");
 
-    [LongClientFact(Clients.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public Task A_dynamic_quorum_moves_and_returns() => Migrate("dynamic");
 
     private static async Task Migrate(string quorum)

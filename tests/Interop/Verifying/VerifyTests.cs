@@ -104,12 +104,12 @@ public sealed class VerifyTests : IDisposable
                 .Succeeded();
     }
 
-    [LongClientFact(Clients.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task Kafka_loses_records_with_acks_1_when_a_leader_is_cut_off() => Assert.Matches(
         "inconsistent-offsets|lost-write|unseen",
         $"{(await Verify(1, Shipped("cut-off-leader"), "--nodes", "kafka"))["promise"]}");
 
-    [LongClientFact(Clients.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task Testbed_replaces_Kafka_in_a_rolling_restart() => Assert.True(
         (bool)(await Verify(
             0, Shipped("rolling-restart"), "--nodes", "kafka", "--restart-as", "testbed"))["ok"]!);

@@ -20,7 +20,7 @@ public sealed class RunPageTests(ITestOutputHelper output)
         "tells of an event that is clicked", "filters", "is smooth", "asks for nothing and breaks nowhere",
     ];
 
-    [LongClientFact(Clients.Chromium)]
+    [FactWith(Need.Long | Need.Chromium)]
     public async Task A_run_of_many_events_is_shown_and_can_be_searched()
     {
         using var folder = new TemporaryFolder();

@@ -22,12 +22,11 @@ public sealed class LogDumpTests(GoldenDirectories golden) : IClassFixture<Golde
         "maxTimestamp", "size", "magic", "codec", "crc", "valid",
     ];
 
-    [KafkaDumpFact]
+    [FactWith(Need.KafkaDumps)]
     public async Task Batches_and_entries_are_those_of_Kafkas_dump_tool()
     {
         var (files, lines) = (0, 0);
-        var dumps = Directory.GetFiles(
-            KafkaDumpFactAttribute.Folder!, "*-?.txt", SearchOption.AllDirectories);
+        var dumps = Directory.GetFiles(Needs.KafkaDumps!, "*-?.txt", SearchOption.AllDirectories);
         foreach (var dump in dumps)
         {
             var caseFolder = Path.GetFileName(Path.GetDirectoryName(Path.GetDirectoryName(dump)!)!);
@@ -154,7 +153,7 @@ public sealed class LogDumpTests(GoldenDirectories golden) : IClassFixture<Golde
     /// <summary>
     /// Our snapshot adds state that Kafka does not save after Kafka's entries. Kafka's tool accepts the file.
     /// </summary>
-    [KafkaFact]
+    [FactWith(Need.Kafka)]
     public async Task Kafkas_dump_tool_reads_our_snapshot_with_its_section_behind()
     {
         var states = new ProducerStates();

@@ -53,7 +53,7 @@ public sealed class MaintenanceTests(OwnCluster cluster) : IClassFixture<OwnClus
         Assert.Equal((ExitCode.Failed, ""), (refused.ExitCode, refused.Text));
     }
 
-    [KafkaFact]
+    [FactWith(Need.Kafka)]
     public async Task Features_are_described_and_mapped_as_by_Kafkas_tool()
     {
         foreach (var line in new[] { "describe", "version-mapping --release-version 4.1-IV0" })

@@ -12,7 +12,7 @@ namespace Testbed.Tests.Runner.Serving;
 /// <summary>Which clients a broker on 0.0.0.0 takes.</summary>
 public sealed class AnyAddressTests
 {
-    [IPv6Fact]
+    [FactWith(Need.IPv6)]
     public async Task A_listener_on_every_IPv4_address_takes_clients_of_IPv6_as_Java_does()
     {
         using var folder = new TemporaryFolder();

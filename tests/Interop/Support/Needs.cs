@@ -1,0 +1,54 @@
+using System;
+using System.Diagnostics;
+using Testbed.Tests.Interop;
+using Testbed.Tests.Shared;
+
+namespace Testbed.Tests;
+
+/// <summary>The conditions without which a test of this project is skipped.</summary>
+[Flags]
+internal enum Need
+{
+    Long = 1 << 0,
+    Mount = 1 << 1,
+    SeparateNetworks = 1 << 2,
+    OrdinaryUser = 1 << 3,
+    OwnHostName = 1 << 4,
+    DescriptorLimit = 1 << 5,
+    Kcat = 1 << 6,
+    KafkaPython = 1 << 7,
+    ConfluentPython = 1 << 8,
+    KafkaJs = 1 << 9,
+    JavaTools = 1 << 10,
+    Chromium = 1 << 11,
+    Prometheus = 1 << 12,
+    FakeTime = 1 << 13,
+}
+
+/// <summary>CI installs most clients, so a missing one of these fails its tests there.</summary>
+internal static class Needs
+{
+    /// <summary>Returns why the need is not met, or null.</summary>
+    public static string? Absence(Need need) => need switch
+    {
+        Need.Long => new LongTheoryAttribute().Skip,
+        Need.Mount => SmallFileSystem.Problem,
+        Need.SeparateNetworks => SeparateNetworks.Problem,
+        Need.OrdinaryUser => UnprivilegedUser.Problem,
+        Need.OwnHostName => CanBeNamed() ? null : "needs root on Linux and the right to make UTS namespaces",
+        Need.DescriptorLimit => OperatingSystem.IsWindows() ? "needs `ulimit -n`" : null,
+        Need.Kcat => Clients.Find(Clients.Kcat).SkipReason,
+        Need.KafkaPython => Clients.Find(Clients.KafkaPython).SkipReason,
+        Need.ConfluentPython => Clients.Find(Clients.ConfluentPython).SkipReason,
+        Need.KafkaJs => Clients.Find(Clients.KafkaJs).SkipReason,
+        Need.JavaTools => Clients.Find(Clients.JavaTools).SkipReason,
+        Need.Chromium => Clients.Find(Clients.Chromium).SkipReason,
+        Need.Prometheus => Clients.Find(Clients.Prometheus).SkipReason,
+        Need.FakeTime => Clients.Find(Clients.FakeTime).SkipReason,
+        _ => throw new ArgumentOutOfRangeException(nameof(need)),
+    };
+
+    private static bool CanBeNamed() => OperatingSystem.IsLinux()
+        && Environment.IsPrivilegedProcess
+        && ProcessRun.WaitFor(new ProcessStartInfo("unshare", ["--uts", "hostname", "trial"])).ExitCode == 0;
+}
