@@ -7,7 +7,6 @@ using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Sim;
 using Testbed.Sim.Faults;
-using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Real;
 
