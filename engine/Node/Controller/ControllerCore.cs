@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Node.Settings;
 using Testbed.Wire;
 
 namespace Testbed.Node.Controller;
@@ -28,7 +29,10 @@ public sealed class ControllerCore
     {
         _settings = settings;
         Image = committed.Copy();
-        Sessions = new BrokerSessions(settings.SessionTimeoutMs);
+        Sessions = new BrokerSessions(settings.SessionTimeoutMs)
+        {
+            HeartbeatIntervalMs = settings.File.Get(Setting.Controller.BrokerHeartbeatIntervalMs),
+        };
         Sessions.Begin(Image, logEnd, now);
     }
 

@@ -170,9 +170,20 @@ internal sealed class ControllerDecisions(Cluster cluster, Disturbances disturba
             var silentMs = Now.MsSince(step.Term.SilentSince(broker.Id.Value));
             step.Require(
                 !step.After.Broker(broker.Id)!.IsFenced || mayBeDead
-                    || silentMs + SlackMs > step.Term.SessionMs,
+                    || silentMs + SlackMs > LeastSilenceMs(step.Term),
                 $"broker {broker.Id} is fenced after only {silentMs} ms of silence");
         }
+    }
+
+    /// <summary>A controller shortens the session of a broker that has closed its connection.</summary>
+    private long LeastSilenceMs(ControllerTerm term)
+    {
+        if (disturbances.HinderedUntil == default || Now.MsSince(disturbances.HinderedUntil) > term.SessionMs)
+        {
+            return term.SessionMs;
+        }
+        var heartbeatMs = term.Machine.Setting("broker.heartbeat.interval.ms", 2_000);
+        return long.Min(term.SessionMs, long.Max(term.SessionMs / 3, heartbeatMs * 3 / 2));
     }
 
     private uint DigestOf(IRequest request, IResponse response, short version)

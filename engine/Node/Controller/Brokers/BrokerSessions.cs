@@ -13,6 +13,9 @@ public sealed class BrokerSessions(long timeoutMs)
 {
     private readonly SortedDictionary<int, BrokerSession> _sessions = [];
 
+    /// <summary>The controller takes its own broker.heartbeat.interval.ms for that of all brokers.</summary>
+    internal long HeartbeatIntervalMs { get; init; }
+
     /// <summary>
     /// Gives every registered broker a full session timeout when this controller becomes active.
     /// </summary>
@@ -53,12 +56,13 @@ public sealed class BrokerSessions(long timeoutMs)
     public void End(NodeId broker) => _sessions.Remove(broker.Value);
 
     /// <summary>
-    /// Shortens the session of a broker that may have died to a third of the timeout. That leaves a live
-    /// broker time for one heartbeat.
+    /// Shortens the session of a broker that may have died to a third of the timeout. A live broker needs
+    /// time for one heartbeat, so at least one and a half heartbeat intervals remain.
     /// </summary>
     public void Shorten(NodeId broker, Instant now)
     {
-        var latest = new Instant(long.Max(0, now.Ticks - timeoutMs * 2 / 3 * Instant.TicksPerMs));
+        var cutMs = long.Min(timeoutMs * 2 / 3, timeoutMs - (HeartbeatIntervalMs * 3 / 2));
+        var latest = new Instant(long.Max(0, now.Ticks - (cutMs * Instant.TicksPerMs)));
         if (_sessions.TryGetValue(broker.Value, out var session) && session.LastContact > latest)
         {
             _sessions[broker.Value] = session with { LastContact = latest };
