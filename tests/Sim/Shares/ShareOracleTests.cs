@@ -26,7 +26,9 @@ public sealed class ShareOracleTests
         ["is delivered, but is not committed"] = Delivery(static (_, it) => it.Add(Range(99))),
         ["is not locked for share.record.lock"] = Delivery(static (liar, _) =>
             liar.Tell(new ShareRecordsAcquired(liar.Loaded.Key, "", [default]))),
-        ["is not locked for"] = Delivery(static (_, it) => it.Clear()),
+        ["is not locked for"] =
+            Of<ShareFetchRequest>(static it => it.MaxWaitMs = 0) + Delivery(static (_, it) => it.Clear()),
+        ["ends without records before MaxWaitMs"] = Delivery(static (_, it) => it.Clear()),
         ["is loaded with an uncommitted"] = Delivery(static (liar, _) =>
             liar.Tell(liar.Loaded with { State = liar.Loaded.State with { StartOffset = 77 } })),
         ["after WriteShareGroupState should be"] = Delivery(static (liar, _) => liar.Write(0, stored: 1)),
@@ -43,7 +45,7 @@ public sealed class ShareOracleTests
         ["group share-0 should be"] = Of<ShareGroupDescribeResponse>(static it => it.Groups[0].GroupEpoch++),
         ["has not had start and lag"] = Of<DescribeShareGroupOffsetsResponse>(
             static it => it.Groups[0].Topics.ForEach(one => one.Partitions[0].Lag = 1_000)),
-        ["although it has members"] =
+        ["a change of share-0 wrongly gets None"] =
             Of<DeleteGroupsResponse>(static it => it.Results[0].ErrorCode = ErrorCode.None),
 
         // The broker serves the changed request, so it never delivers.
