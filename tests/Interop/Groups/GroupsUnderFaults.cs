@@ -67,6 +67,7 @@ public sealed class GroupsUnderFaults : IAsyncLifetime
         }
         await CommitAll(cluster);
         await All(static group => group.End());
+        await AwaitEndOfKafkaJs(cluster);
         Written = await WrittenRecords.Read(cluster, Topic);
         await cluster.Stop();
         _histories = GroupsLog.Read([.. cluster.Nodes.Select(static node => node.Directory)]);
@@ -110,6 +111,26 @@ public sealed class GroupsUnderFaults : IAsyncLifetime
                 .Where(static one => !IsAtEnd(one.Second)).Select(static one => one.First)];
         }
         late.ForEach(static group => group.Fail("has not committed the ends of all partitions"));
+    }
+
+    /// <summary>
+    /// kafkajs ignores errors when it leaves, and does not leave while it restarts. Such a member stays until
+    /// its session ends.
+    /// </summary>
+    private async Task AwaitEndOfKafkaJs(ClusterProcesses cluster)
+    {
+        var since = Stopwatch.StartNew();
+        var group = _groups.Find(static it => it is { Kind: MemberKind.KafkaJs, Failure: null });
+        while (group is not null && since.Elapsed < CommitLimit)
+        {
+            var run = await ClientProgram.Run(
+                cluster.TestbedCommand(["groups", "--describe", "--json", "--group", group.Name]));
+            using var described = JsonDocument.Parse(run.Succeeded(cluster.Node(1)).Output);
+            if (described.RootElement[0].GetProperty("state").GetString() == "Empty")
+            {
+                return;
+            }
+        }
     }
 
     private static bool IsAtEnd(JsonElement group)
