@@ -52,7 +52,7 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
         Disturbances = new Disturbances(cluster);
         _backlogs = new Backlogs(cluster);
         _time = new CheckedTime(cluster, Disturbances, _backlogs);
-        var disks = new DiskFailures(cluster, Disturbances);
+        var disks = new DiskRefusals(cluster, Disturbances);
         _world.Trace.AddDiskWatcher(disks);
         _errors = new ErrorsHaveCauses(cluster, Disturbances, _backlogs, disks);
         _records = new LeadersTakeRecords(cluster, Disturbances);

@@ -141,13 +141,13 @@ internal sealed class ModelCall
     /// <summary>
     /// Parses a schema with its direct and indirect references. The first use of a name counts.
     /// </summary>
-    public IParsedSchema Parse(string subject, ModelContent content)
+    public IParsedSchema Parse(string subject, ModelDefinition content)
     {
         var (names, found) = (new HashSet<string>(), new List<ReferencedSchema>());
         Visit(subject, content);
         return new FieldListFormat().Parse(content.Text, found);
 
-        void Visit(string referrer, ModelContent schema)
+        void Visit(string referrer, ModelDefinition schema)
         {
             foreach (var (name, given, version) in schema.References.Where(it => names.Add(it.Name)))
             {

@@ -3,7 +3,7 @@ using System.Linq;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>One version of a subject in the <see cref="ModelRegistry"/>.</summary>
-internal sealed record ModelSchema(string Subject, int Version, int Id, ModelContent Content)
+internal sealed record ModelSchema(string Subject, int Version, int Id, ModelDefinition Content)
 {
     public bool IsDeleted { get; init; }
 

@@ -83,21 +83,21 @@ internal sealed class RegistrationContract(ModelCall call, string subject)
             .With("messages", call.Has("verbose") ? count : null);
     }
 
-    private ModelSchema Evolve(ModelContent candidate)
+    private ModelSchema Evolve(ModelDefinition candidate)
     {
         ModelCall.Require(_id is null && (_version ?? NextVersion) == NextVersion, RestError.NotPermitted);
         ModelCall.Require(CountConflicts(candidate, _live) == 0, RestError.Incompatible);
         var isNumbered = _version is not null || Merged[ModelMetadata.VersionProperty] is not null;
         var metadata = isNumbered ? Merged.Numbered(NextVersion) : Merged;
         var content =
-            new ModelContent(candidate.Text, candidate.References, metadata.IsEmpty ? null : metadata);
+            new ModelDefinition(candidate.Text, candidate.References, metadata.IsEmpty ? null : metadata);
         var same = _state.Schemas.FindLast(it => it.Context == _context && $"{it.Content}" == $"{content}");
         return same is not null
             ? same with { Subject = subject, Version = NextVersion, IsDeleted = false }
             : new(subject, NextVersion, _state.HighestIds.Find(_context) + 1, content);
     }
 
-    private ModelSchema Import(ModelContent candidate)
+    private ModelSchema Import(ModelDefinition candidate)
     {
         var (id, version) = (_id ?? throw new ModelRefusal(RestError.NotPermitted), _version ?? NextVersion);
         ModelCall.Require((_state.Find(subject, version)?.Id ?? id) == id, RestError.NotPermitted);
@@ -108,7 +108,7 @@ internal sealed class RegistrationContract(ModelCall call, string subject)
             return holder with { Subject = subject, Version = version, IsDeleted = false };
         }
         var guid = (string?)call.Body["guid"];
-        var content = new ModelContent(candidate.Text, candidate.References, HasMetadata ? _given : null);
+        var content = new ModelDefinition(candidate.Text, candidate.References, HasMetadata ? _given : null);
         return new(subject, version, id, content)
         {
             GivenGuid = guid is null || _state.Schemas.Exists(it => it.HasGuid(guid)) ? null : guid,
@@ -116,7 +116,7 @@ internal sealed class RegistrationContract(ModelCall call, string subject)
     }
 
     /// <summary>Returns the text and the references as they would be stored.</summary>
-    private ModelContent Candidate(bool mayReferToDeleted)
+    private ModelDefinition Candidate(bool mayReferToDeleted)
     {
         var given = _live.LastOrDefault()?.Content;
         if ((string?)call.Body["schema"] is { } text)
@@ -148,7 +148,7 @@ internal sealed class RegistrationContract(ModelCall call, string subject)
             target?.Version ?? throw new InvalidSchemaException("a reference is missing"));
     }
 
-    private int CountConflicts(ModelContent candidate, List<ModelSchema> versions)
+    private int CountConflicts(ModelDefinition candidate, List<ModelSchema> versions)
     {
         var parsed = call.Parse(subject, candidate);
         if ((bool?)_state.Inherited(subject, "validateNewSchemas") != false
@@ -169,7 +169,7 @@ internal sealed class RegistrationContract(ModelCall call, string subject)
     }
 
     /// <summary>The same text wins over another spelling, which may also leave out the references.</summary>
-    private ModelSchema? FindEqual(List<ModelSchema> versions, ModelContent candidate) =>
+    private ModelSchema? FindEqual(List<ModelSchema> versions, ModelDefinition candidate) =>
         versions.FindLast(it => it.Content.HasTextOf(candidate)) ?? versions.FindLast(it =>
             (candidate.References is [] || candidate.References.SequenceEqual(InOrder(it.Content.References)))
             && candidate.Text

@@ -77,7 +77,7 @@ internal static class RegistryText
 
     private static ModelSchema Read(StoredSchema stored)
     {
-        var content = new ModelContent(
+        var content = new ModelDefinition(
             stored.Content.Text,
             [.. stored.Content.References.Select(
                 static it => new ModelReference(it.Name, it.Subject, it.Version))],

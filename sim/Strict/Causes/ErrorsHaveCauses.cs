@@ -15,7 +15,7 @@ namespace Testbed.Sim.Oracles;
 /// sender's retry would hide a needless error.
 /// </summary>
 internal sealed class ErrorsHaveCauses(
-    Cluster cluster, Disturbances disturbances, Backlogs backlogs, DiskFailures disks)
+    Cluster cluster, Disturbances disturbances, Backlogs backlogs, DiskRefusals disks)
 {
     public const string PromiseId = "E1";
 

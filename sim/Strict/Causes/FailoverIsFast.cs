@@ -12,7 +12,7 @@ namespace Testbed.Sim.Oracles;
 /// takes that broker out at once, and the voters look for a successor of a dead leader.
 /// </summary>
 internal sealed class FailoverIsFast(
-    Cluster cluster, Disturbances disturbances, Backlogs backlogs, DiskFailures disks) : IOracle
+    Cluster cluster, Disturbances disturbances, Backlogs backlogs, DiskRefusals disks) : IOracle
 {
     public const string PromiseId = "V5";
 

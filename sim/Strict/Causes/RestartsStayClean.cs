@@ -12,7 +12,7 @@ namespace Testbed.Sim.Oracles;
 /// Checks that a broker that cannot have lost a write does not register as unclean. That claim would excuse
 /// its removal from the ELR, and the unclean election that may follow.
 /// </summary>
-internal sealed class RestartsStayClean(Cluster cluster, DiskFailures disks) : IOracle
+internal sealed class RestartsStayClean(Cluster cluster, DiskRefusals disks) : IOracle
 {
     public const string PromiseId = "I17";
 

@@ -16,7 +16,8 @@ namespace Testbed.Sim.Oracles;
 internal sealed class ConfigDecisions(JudgedStep step, ConfigResource resource)
 {
     private readonly List<(bool Applies, ErrorCode Error)> _refusals = [];
-    private readonly Dictionary<string, string> _configs = new(step.Before.Configs(resource));
+    private readonly SortedDictionary<string, string> _configs =
+        new(step.Before.Configs(resource), StringComparer.Ordinal);
 
     public static void Judge(JudgedStep step)
     {
@@ -69,8 +70,11 @@ internal sealed class ConfigDecisions(JudgedStep step, ConfigResource resource)
 
     private static void Judge(JudgedStep step, List<Alteration> all, List<ErrorCode> errors, bool isTrial)
     {
-        var expected = step.Before.AllConfigs.ToDictionary(
-            static it => it.Key, static IReadOnlyDictionary<string, string> (it) => it.Value);
+        var expected = new SortedDictionary<ConfigResource, SortedDictionary<string, string>>();
+        foreach (var (resource, configs) in step.Before.AllConfigs)
+        {
+            expected.Add(resource, new(configs, StringComparer.Ordinal));
+        }
         step.Require(errors.Count == all.Count, "each resource must have a result");
         foreach (var (alteration, error) in all.Zip(errors))
         {

@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using System.Linq;
-using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Node.Controller;
@@ -59,8 +58,9 @@ internal sealed class ImagesAreComplete(Cluster cluster)
         if (last.Security != image.Security && cluster.Plan.Security is { } plan
             && cluster.Machine(node.Value).Running?.Authorizer is { Index: not null } authorizer)
         {
-            HashSet<Acl> changed = [.. SenderRights.AclsOf(image.Security)];
-            changed.SymmetricExceptWith(SenderRights.AclsOf(last.Security ?? new SecurityImage()).ToList());
+            var before = SenderRights.AclsOf(last.Security ?? new SecurityImage()).ToList();
+            var after = SenderRights.AclsOf(image.Security).ToList();
+            var changed = after.Except(before).Concat(before.Except(after));
             Check(node, DerivedState.ProblemOfAuthorizer(authorizer, plan, image.Security, changed));
             last.Security = image.Security;
         }

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Node.Controller;
@@ -27,9 +28,9 @@ internal static class QuotaDecisions
                 && entry.Ops.TrueForAll(it => it.Remove || IsValid(named, it.Key, it.Value));
             if (step.Expect(result.ErrorCode, (!isValid, ErrorCode.InvalidRequest)) && !request.ValidateOnly)
             {
-                entry.Ops.ForEach(it => expected.Remove((entity!.Value, it.Key)));
+                entry.Ops.ForEach(it => expected.Remove(KeyOf(entity!.Value, it.Key)));
                 entry.Ops.FindAll(static it => !it.Remove)
-                    .ForEach(it => expected.Add((entity!.Value, it.Key), it.Value));
+                    .ForEach(it => expected.Add(KeyOf(entity!.Value, it.Key), it.Value));
             }
         }
         step.RequireSame("the metadata", LinesOf(expected), LinesOf(QuotasOf(step.After)));
@@ -48,12 +49,24 @@ internal static class QuotaDecisions
             parts.Where(it => it.Type == type).Select(static it => it.Name ?? "").FirstOrDefault();
     }
 
-    private static Dictionary<(QuotaEntity, string), double> QuotasOf(MetadataImage image) => image.Quotas
-        .SelectMany(static it => it.Value, static (it, quota) => ((it.Key, quota.Key), quota.Value))
-        .ToDictionary();
+    /// <summary>The key is the entity and the name of the quota, as text.</summary>
+    private static SortedDictionary<string, double> QuotasOf(MetadataImage image)
+    {
+        var all = new SortedDictionary<string, double>(StringComparer.Ordinal);
+        foreach (var (entity, quotas) in image.Quotas)
+        {
+            foreach (var (name, value) in quotas)
+            {
+                all.Add(KeyOf(entity, name), value);
+            }
+        }
+        return all;
+    }
 
-    private static IEnumerable<string> LinesOf(Dictionary<(QuotaEntity Entity, string Key), double> quotas) =>
-        quotas.Select(static it => $"{ImageText.Of(it.Key.Entity)} {it.Key.Key}={it.Value}");
+    private static string KeyOf(QuotaEntity entity, string name) => $"{ImageText.Of(entity)} {name}";
+
+    private static IEnumerable<string> LinesOf(SortedDictionary<string, double> quotas) =>
+        quotas.Select(static it => $"{it.Key}={it.Value}");
 
     private static bool IsValid(QuotaEntity entity, string key, double value) => value > 0 && key switch
     {

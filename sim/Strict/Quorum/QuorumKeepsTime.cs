@@ -15,7 +15,7 @@ namespace Testbed.Sim.Oracles;
 /// resigns, a follower gives up a silent leader, and a node with a live leader grants no pre-vote (KIP-996).
 /// A new leader reports no high watermark before it knows the current one.
 /// </summary>
-internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances, DiskFailures disks)
+internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances, DiskRefusals disks)
     : IOracle
 {
     public const string PromiseId = "K16";

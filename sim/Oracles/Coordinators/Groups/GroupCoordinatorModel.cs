@@ -91,7 +91,7 @@ internal sealed class GroupCoordinatorModel(SimShard shard, IReadOnlyList<string
         if (_listing is var (asked, request) && asked == exchange && response is ListGroupsResponse told)
         {
             _loaded.RemoveAll(static it => it.IsClosed);
-            if (GroupListing.Problem(shard, _loaded, request, told) is { } problem)
+            if (ExpectedListing.Problem(shard, _loaded, request, told) is { } problem)
             {
                 shard.World.Fail(new BrokenPromise(ModelGroup.Contract, problem), shard.Id.Node);
             }

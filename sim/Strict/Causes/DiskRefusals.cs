@@ -6,7 +6,7 @@ using Testbed.Sim.Runs;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>Records when the disks of each node have refused an operation.</summary>
-internal sealed class DiskFailures(Cluster cluster, Disturbances disturbances) : IDiskWatcher
+internal sealed class DiskRefusals(Cluster cluster, Disturbances disturbances) : IDiskWatcher
 {
     /// <summary>Shorter locks of a virus scanner are among the ordinary delays of a disk.</summary>
     private const long LockedMsMax = 200;

@@ -12,7 +12,7 @@ namespace Testbed.Sim.Oracles;
 /// Checks that ListGroups shows exactly the groups of a broker that pass the filters, of any type. The models
 /// of the groups check their states.
 /// </summary>
-internal static class GroupListing
+internal static class ExpectedListing
 {
     /// <summary>Call at the response, which comes in the step of its request.</summary>
     public static string? Problem(

@@ -6,7 +6,7 @@ using Testbed.Node.Registry;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>The schema that an id names. Empty metadata differs from none, which is null.</summary>
-internal sealed class ModelContent(
+internal sealed class ModelDefinition(
     string text, ImmutableArray<ModelReference> references, ModelMetadata? metadata)
 {
     public string Text => text;
@@ -17,7 +17,7 @@ internal sealed class ModelContent(
 
     public string Guid => field ??= Hash();
 
-    public bool HasTextOf(ModelContent other) =>
+    public bool HasTextOf(ModelDefinition other) =>
         text == other.Text && references.SequenceEqual(other.References);
 
     public override string ToString() => $"'{text}' [{string.Join(", ", references)}] {metadata}";
