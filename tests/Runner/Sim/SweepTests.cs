@@ -25,7 +25,8 @@ public sealed class SweepTests : IDisposable
     {
         var run = await Invocation.Run("sim sweep --seeds 1..4 --seconds 2 --jobs 2".Split(' '));
         Assert.Equal(ExitCode.Ok, run.ExitCode);
-        Assert.StartsWith("mark ", run.Lines[0]);
+        Assert.StartsWith("promise ", run.Lines[0]);
+        Assert.Contains(run.Lines, static line => line.StartsWith("mark "));
         Assert.Matches(@"^sweep ok seeds=4 failed=0 simulated=\d+\.\ds wall=\d+\.\d\ds$", run.Lines[^1]);
         Assert.False(Directory.Exists("failures"));
     }
