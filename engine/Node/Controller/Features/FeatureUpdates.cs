@@ -18,7 +18,10 @@ public static class FeatureUpdates
     public static UpdateFeaturesResponse Respond(
         MetadataDraft draft, UpdateFeaturesRequest request, QuorumLevel quorum)
     {
-        var problem = request.FeatureUpdates.Select(entry => Problem(draft.Image, entry, quorum))
+        // A repeated entry is checked once, because each check visits the features of all nodes.
+        var problem = request.FeatureUpdates
+            .DistinctBy(static it => (it.Feature, it.MaxVersionLevel, it.UpgradeType, it.AllowDowngrade))
+            .Select(entry => Problem(draft.Image, entry, quorum))
             .FirstOrDefault(static problem => problem is not null) ?? Dependency(draft.Image, request);
         if (problem is not null)
         {

@@ -1,3 +1,5 @@
+using System;
+using System.Linq;
 using Testbed.Node.Controller;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -31,6 +33,28 @@ public sealed class FeatureUpdatesTests
             draft, new ControllerRegistrationRequest { ControllerId = 9 }));
 
         Assert.Equal(ErrorCode.InvalidUpdateVersion, Update("transaction.version", 2, Upgrade));
+    }
+
+    [Fact]
+    public void Repeated_entries_do_not_multiply_the_work()
+    {
+        var controller = new ControllerRegistrationRequest { ControllerId = 9 };
+        controller.Features.AddRange(Enumerable.Range(0, 2_000).Select(static number =>
+            new ControllerRegistrationRequestFeature { Name = $"feature-{number}" }));
+        controller.Features.Add(new() { Name = "transaction.version", MaxSupportedVersion = 2 });
+        _bench.Decide(draft => ControllerRegistration.Respond(draft, controller));
+        var entry = new UpdateFeaturesRequestFeatureUpdateKey
+        {
+            Feature = "transaction.version",
+            MaxVersionLevel = 2,
+            UpgradeType = Upgrade,
+        };
+        var request = new UpdateFeaturesRequest { FeatureUpdates = [.. Enumerable.Repeat(entry, 2_000)] };
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var response = _bench.Decide(draft => FeatureUpdates.Respond(draft, request, default));
+        Assert.Equal(ErrorCode.None, response.ErrorCode);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 16 << 20);
     }
 
     [Fact]
