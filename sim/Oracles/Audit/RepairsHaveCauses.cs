@@ -59,5 +59,5 @@ internal sealed class RepairsHaveCauses(World world)
 
     /// <summary>A follower also copies what damage has done to the log of its leader.</summary>
     private Excuse ExcuseOf(NodeId node) => world.Damage.ExcuseForAll
-        .Or(Excuse.Fault.If(world.Node(node).Disks.Any(static disk => disk.IsTampered || disk.HasRefused)));
+        .Or(Excuse.Fault.If(world.Node(node).HasHurtDisk));
 }

@@ -5,7 +5,6 @@ using System.Text;
 using System.Text.Json;
 using Testbed.Node.Authorization;
 using Testbed.Node.Registry;
-using Testbed.Wire.Records;
 
 namespace Testbed.Sim.Oracles;
 
@@ -106,9 +105,7 @@ internal sealed class RegistryHistory
 
     private static List<(long, RegistryRecord)> RecordsOf(DiskSegment segment, DiskBatch stored)
     {
-        var bytes = new byte[stored.Header.SizeBytes];
-        segment.File.Read(stored.Position, bytes);
-        var reader = new RecordReader(new RecordBatch(bytes).Body, stored.Header.RecordsCount);
+        var reader = segment.ReaderOf(stored);
         var records = new List<(long, RegistryRecord)>();
         while (reader.TryRead(out var record))
         {

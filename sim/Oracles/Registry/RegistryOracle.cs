@@ -209,7 +209,7 @@ internal sealed class RegistryOracle(World world, LogAudit audit, bool losesTomb
     private void Fail(string promise, NodeId node, string words) =>
         world.Fail(new BrokenPromise(promise, words), node);
 
-    /// <summary>What the registry of one incarnation has read.</summary>
+    /// <summary>The state that one incarnation's registry has read from its topic.</summary>
     private sealed class Reader
     {
         public RegistryState? State { get; set; }

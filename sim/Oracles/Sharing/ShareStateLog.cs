@@ -5,7 +5,6 @@ using Testbed.Node.Coordinators;
 using Testbed.Node.Shares;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
-using Testbed.Wire.Records;
 
 namespace Testbed.Sim.Oracles;
 
@@ -163,9 +162,7 @@ internal sealed class ShareStateLog(OracleSet oracles, ICollection<ShareBroker> 
         {
             foreach (var stored in segment.Batches.Where(it => it.End > start && it.End <= end))
             {
-                var bytes = new byte[stored.Header.SizeBytes];
-                segment.File.Read(stored.Position, bytes);
-                var reader = new RecordReader(new RecordBatch(bytes).Body, stored.Header.RecordsCount);
+                var reader = segment.ReaderOf(stored);
                 while (reader.TryRead(out var record))
                 {
                     var fields = new WireReader(record.Key.Bytes.ToArray());

@@ -40,7 +40,7 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
                 $"an ISR change of {refusal.Partition} gets {refusal.Error.KafkaName()}",
             LogTruncated log when log.StartOffset < log.EndOffset && IsSteady(log.Partition) =>
                 $"{log.Partition} is truncated to {log.EndOffset}",
-            LogWentOffline log when !IsHurt(world.Node(node)) => $"{log.Partition} goes offline",
+            LogWentOffline log when !world.Node(node).HasHurtDisk => $"{log.Partition} goes offline",
             _ => null,
         };
         if (words is not null && !world.Damage.IsAny && disturbances.IsQuietSince(time))
@@ -52,9 +52,6 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
             _changedAt[began.Partition] = time;
         }
     }
-
-    private static bool IsHurt(SimNode node) =>
-        node.Disks.Any(static disk => disk.HasRefused || disk.IsTampered);
 
     private bool HasBacklog(int broker) =>
         backlogs.ExcuseFor(new NodeId(broker), cluster.World.Now) != Excuse.None;

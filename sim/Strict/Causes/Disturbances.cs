@@ -61,13 +61,13 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
     /// <summary>Until when faults have hindered the traffic between nodes.</summary>
     public Instant HinderedUntil { get; private set; }
 
-    public bool HasHadFault => _faultUntil != default;
-
     public bool IsAnyLogLocked => cluster.Machines
         .SelectMany(static one => one.Running?.Partitions.All ?? [])
         .Any(static replica => replica.IsLocked);
 
     private Instant Now => cluster.World.Now;
+
+    private bool HasHadFault => _faultUntil != default;
 
     /// <summary>Returns null for a node.</summary>
     public ClientPlan? ClientOf(NodeId machine) => _clients.GetValueOrDefault(machine.Value);

@@ -60,6 +60,9 @@ public sealed class SimNode : IWork
     /// <summary>One disk per log directory. Disks keep their contents across restarts.</summary>
     public IReadOnlyList<SimDisk> Disks => _disks;
 
+    /// <summary>Whether a fault has ever changed a file of the node, or failed a disk operation.</summary>
+    internal bool HasHurtDisk => _disks.Exists(static disk => disk.IsTampered || disk.HasRefused);
+
     /// <summary>The live incarnation; null while the node is down.</summary>
     public SimShard? Shard { get; private set; }
 
