@@ -15,7 +15,14 @@ public sealed class OffsetCheckpointFile
     private readonly string _name;
     private readonly SortedDictionary<TopicPartition, Offset> _offsets = [];
     private readonly Action<string> _fail;
+
+    /// <summary>
+    /// The partitions that are lower in memory than in the file, and the write that saves each.
+    /// </summary>
+    private readonly SortedDictionary<TopicPartition, long> _lowered = [];
+
     private readonly CheckpointWriter _writer;
+    private long _writeCount;
     private bool _isChanged;    // an offset changed since the last write was requested
     private bool _isUnread;     // the file may have entries that are not in memory
 
@@ -71,7 +78,8 @@ public sealed class OffsetCheckpointFile
         _offsets.TryGetValue(partition, out var offset) ? offset : null;
 
     /// <summary>Whether the next start might read a higher offset for the partition.</summary>
-    internal bool MayBeAbove(TopicPartition partition, Offset offset) => _isUnread || Of(partition) > offset;
+    internal bool MayBeAbove(TopicPartition partition, Offset offset) =>
+        _isUnread || Of(partition) > offset || _lowered.ContainsKey(partition);
 
     /// <summary>Like <see cref="Save"/>, but never raises the offset.</summary>
     internal EngineTask<bool> SaveAtMost(TopicPartition partition, Offset offset) =>
@@ -80,6 +88,10 @@ public sealed class OffsetCheckpointFile
     /// <summary>Sets the offset in memory. The next write saves it.</summary>
     public void Set(TopicPartition partition, Offset offset)
     {
+        if (offset < Of(partition))
+        {
+            _lowered[partition] = _writeCount + 1;
+        }
         if (!_offsets.TryGetValue(partition, out var known) || known != offset)
         {
             _offsets[partition] = offset;
@@ -130,7 +142,12 @@ public sealed class OffsetCheckpointFile
     private async EngineTask<bool> WriteNow()
     {
         _isChanged = false;
+        var number = ++_writeCount;
         var isWritten = await _writer.Write();
+        foreach (var (partition, _) in _lowered.Where(it => isWritten && it.Value <= number).ToList())
+        {
+            _lowered.Remove(partition);
+        }
         _isUnread &= !isWritten;
         if (!isWritten)
         {

@@ -66,7 +66,8 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
     private async EngineTask<IoStatus> LowerSavedStart()
     {
         var kept = log.LogDir.LogStarts;
-        return kept.Of(log.Partition) <= log.StartOffset || await kept.Save(log.Partition, log.StartOffset)
+        return !kept.MayBeAbove(log.Partition, log.StartOffset)
+            || await kept.Save(log.Partition, log.StartOffset)
             ? IoStatus.Ok
             : IoStatus.Failed;
     }

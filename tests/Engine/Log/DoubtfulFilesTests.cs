@@ -53,6 +53,19 @@ public sealed class DoubtfulFilesTests
     }
 
     [Fact]
+    public void A_truncation_saves_a_recovery_point_that_is_lowered_only_in_memory()
+    {
+        _bench.Wait(_bench.Place.RecoveryPoints.Save(LogBench.Name, new Offset(Count)));
+        _bench.Place.RecoveryPoints.Set(LogBench.Name, Offset.Zero);
+
+        Assert.Equal(IoStatus.Ok, _bench.Wait(_bench.Log.TruncateTo(new Offset(2))));
+
+        _bench.Crash(CrashKind.Process);
+        Assert.Equal(IoStatus.Ok, _bench.Wait(_bench.Place.RecoveryPoints.Read()));
+        Assert.Equal(Offset.Zero, _bench.Place.RecoveryPoints.Of(LogBench.Name));
+    }
+
+    [Fact]
     public void A_saved_epoch_above_that_of_the_metadata_is_read_from_the_batches_again()
     {
         TrustAll();
