@@ -62,7 +62,7 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
         _leaders = new LeadersKeepTheIsr(cluster);
         _decisions = new ControllerDecisions(cluster, Disturbances);
         _images = new ImagesAreComplete(cluster);
-        _voters = new VotersAreAsked(cluster, Disturbances);
+        _voters = new VotersAreAsked(cluster, Disturbances, _backlogs);
         _throttles = new ThrottlesHold(cluster, Disturbances);
         _failover = new FailoverIsFast(cluster, Disturbances, _backlogs, disks);
         _quorum = new QuorumKeepsTime(cluster, Disturbances, disks);
@@ -153,7 +153,11 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
         }
     }
 
-    public void OnMark(World world, NodeId node, string name) => Disturbances.OnMark(node, name);
+    public void OnMark(World world, NodeId node, string name)
+    {
+        Disturbances.OnMark(node, name);
+        _connections.OnMark(node, name);
+    }
 
     /// <summary>Checks the time limits between events, because a timer would change the run.</summary>
     public void OnStepDone(World world, NodeId node)

@@ -95,7 +95,7 @@ internal sealed class ConsumerProgram : IConsumingClient
             _topic.Histories[i].OnReadBack(_client.History, ends[i].Value);
             if (i % step == 0)
             {
-                await lookups.Check(i);
+                await lookups.Check(i, ends[i].Value);
                 await ReadAtRandomOffsets(i);
             }
         }

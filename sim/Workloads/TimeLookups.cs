@@ -21,11 +21,11 @@ internal sealed class TimeLookups(ClientContext client, ExpectedTopic topic)
 
     /// <summary>
     /// Checks one partition. Its producers must have finished, and its records must have been read.
+    /// A record above the log's end is lost, which the check of the history reports.
     /// </summary>
-    public async EngineTask Check(int index)
+    public async EngineTask Check(int index, long end)
     {
-        var records =
-            topic.Times[index].Between(client.Expected.StartOf(topic, index), long.MaxValue).ToList();
+        var records = topic.Times[index].Between(client.Expected.StartOf(topic, index), end).ToList();
         if (records.Count == 0)
         {
             return;

@@ -87,6 +87,49 @@ internal static class UndoneFixes
             new("sim/Workloads/ProducerProgram.cs", "_client.Expected.HasHalfOpen(_client.Node)", "false"),
         ]),
 
+        // The model of the registry cannot read a batch that the broker has compressed.
+        new("schemas-that-the-broker-compresses", ["schema-order"], [
+            new(
+                "sim/Oracles/Audit/DiskBatch.cs",
+                "Read() => ReaderOf(Load());",
+                "Read() => new(Load().Body, header.RecordsCount);"),
+        ]),
+
+        // The oracle overlooks DeleteGroups while share.version is 0.
+        new("share-group-deleted-at-version-0", ["share-state"], [
+            new(
+                "sim/Oracles/Sharing/ShareStateCauses.cs",
+                "_open.Add((broker, exchange, request));",
+                "if (broker.Image.FeatureLevel(\"share.version\") > 0) _open.Add((broker, exchange, "
+                    + "request));"),
+        ]),
+
+        // The oracle expects a session's timer at the response, which the handler may send first.
+        new("share-timer-set-after-the-response", ["share-member"], [
+            new(
+                "sim/Oracles/Sharing/ShareGroupChecks.cs",
+                "_renewed.Add((broker, live));",
+                "broker.Require(Promise, live.WokenBy <= live.Members.NextDeadline, \"no timer\");"),
+        ]),
+
+        // A change of the quorum may not time out, although the followers of the metadata log have a backlog.
+        new("quorum-change-behind-a-backlog", ["K15"], [
+            new("sim/Strict/Causes/Backlogs.cs", "_metadataLaggedAt = Now;", ""),
+        ]),
+
+        // After damage elsewhere, nothing explains why a share coordinator prunes its log.
+        new("share-state-pruned-after-damage", ["R1"], [
+            new(
+                "sim/Oracles/Sharing/ShareOracles.cs",
+                "_oracles.Audit!.Starts.Allow(moved.Partition, moved.HighWatermark);",
+                ""),
+        ]),
+
+        // A broker registers again long after an operator has unregistered it.
+        new("unregistered-broker-that-lags", ["E4"], [
+            new("sim/Strict/Causes/ChangesHaveCauses.cs", " when IsRegistered(node)", ""),
+        ]),
+
         // Restored files have no modification time, so retention deletes them at once.
         new("restored-files-without-a-time", ["R1"], [
             new(

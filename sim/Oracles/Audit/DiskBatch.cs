@@ -38,15 +38,31 @@ internal sealed class DiskBatch(FileNode file, int position, BatchHeader header,
         }
     }
 
-    private List<DiskRecord> Decode()
+    /// <summary>Returns a reader of the decompressed records.</summary>
+    public RecordReader Read() => ReaderOf(Load());
+
+    private RecordBatch Load()
     {
         var bytes = new byte[header.SizeBytes];
         file.Read(position, bytes);
-        var batch = new RecordBatch(bytes);
-        var (scratch, records) = (new ByteBuffer(buffers), new List<DiskRecord>(header.RecordsCount));
+        return new RecordBatch(bytes);
+    }
+
+    private RecordReader ReaderOf(RecordBatch batch)
+    {
+        var scratch = new ByteBuffer(buffers);
         var status = RecordBody.Open(batch, scratch, Limits.UncompressedMaxBytes, out var body);
         Invariant.Assert(status == DecompressStatus.Ok);
-        var reader = new RecordReader(body, header.RecordsCount);
+        var kept = body.Overlaps(batch.Body) ? body : body.ToArray();
+        scratch.Release();
+        return new RecordReader(kept, header.RecordsCount);
+    }
+
+    private List<DiskRecord> Decode()
+    {
+        var batch = Load();
+        var records = new List<DiskRecord>(header.RecordsCount);
+        var reader = ReaderOf(batch);
         while (reader.TryRead(out var record))
         {
             var content = Hash(StableHash.Seed, record.Value.Bytes);
@@ -59,7 +75,6 @@ internal sealed class DiskBatch(FileNode file, int position, BatchHeader header,
                 record.Key.IsNull ? null : Hash(StableHash.Seed, record.Key.Bytes), content,
                 record.Value.IsNull));
         }
-        scratch.Release();
         return records;
     }
 

@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
-using Testbed.Wire.Records;
 
 namespace Testbed.Sim.Oracles;
 
@@ -31,13 +30,5 @@ internal sealed class DiskSegment(Offset baseOffset, FileNode file, IBuffers buf
             MaxTimestampMs = long.Max(MaxTimestampMs, header.MaxTimestampMs);
         }
         return this;
-    }
-
-    /// <summary>Returns a reader of the records of a batch without compression.</summary>
-    public RecordReader ReaderOf(DiskBatch stored)
-    {
-        var bytes = new byte[stored.Header.SizeBytes];
-        file.Read(stored.Position, bytes);
-        return new RecordReader(new RecordBatch(bytes).Body, stored.Header.RecordsCount);
     }
 }

@@ -109,9 +109,10 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
         var ledger = _ledgers.GetValueOrDefault((node.Value, written.Partition));
         foreach (var group in records.GroupBy(static record => record.Group))
         {
-            if (KnownBeforeTold.JudgeChange(ledger) is { } words)
+            var words = KnownBeforeTold.JudgeChange(ledger);
+            Report(world, node, KnownBeforeTold.PromiseId, group.Key, words);
+            if (words is not null)
             {
-                Report(world, node, KnownBeforeTold.PromiseId, group.Key, words);
                 return;
             }
             var before = ledger!.Of(group.Key);

@@ -100,12 +100,12 @@ internal sealed class RegistryHistory
         .. from segment in files.Segments()
            from batch in segment.Batches
            where batch.End.Value > start && batch.End.Value <= end
-           select (batch, RecordsOf(segment, batch)),
+           select (batch, RecordsOf(batch)),
     ];
 
-    private static List<(long, RegistryRecord)> RecordsOf(DiskSegment segment, DiskBatch stored)
+    private static List<(long, RegistryRecord)> RecordsOf(DiskBatch stored)
     {
-        var reader = segment.ReaderOf(stored);
+        var reader = stored.Read();
         var records = new List<(long, RegistryRecord)>();
         while (reader.TryRead(out var record))
         {

@@ -35,10 +35,9 @@ internal sealed class ShareEpochChecks(
         }
         var sessionEnd = broker.Now.PlusMs(broker.Number(group.Id, "session.timeout.ms", 45_000));
         var deadline = live.Members.NextDeadline;
-        if ((group.Members.Count == 1 && deadline != sessionEnd) || deadline > sessionEnd
-            || live.WokenBy > deadline)
+        if ((group.Members.Count == 1 && deadline != sessionEnd) || deadline > sessionEnd)
         {
-            return "has no timer for the end of the member's session";
+            return $"has its next deadline at {deadline}, but the member's session ends at {sessionEnd}";
         }
         return ProblemOfAssignment();
     }

@@ -18,6 +18,7 @@ internal sealed class ShareGroupChecks(List<string> ids)
     private readonly Dictionary<(ShareBroker, TopicPartition), GroupTable> _tables = [];
     private readonly Dictionary<(GroupTable, string Group, string Member), Instant> _heardAt = [];
     private readonly Dictionary<(ShareBroker, string Group), int> _sessionsMs = [];
+    private readonly List<(ShareBroker Broker, Group Live)> _renewed = [];
     private ShareGroupHeartbeatRequest? _serving;
     private Action? _whenHandled;
 
@@ -70,6 +71,18 @@ internal sealed class ShareGroupChecks(List<string> ids)
         (_serving, _whenHandled) = (null, null);
     }
 
+    /// <summary>A handler may set the group's timer after it has responded.</summary>
+    public void OnStepDone()
+    {
+        OnHandled();
+        foreach (var (broker, live) in _renewed)
+        {
+            var hasTimer = live.WokenBy <= live.Members.NextDeadline;
+            broker.Require(Promise, hasTimer, $"{live.Id} has no timer for the end of a member's session");
+        }
+        _renewed.Clear();
+    }
+
     /// <summary>Returns the check of the response.</summary>
     public Action<IResponse> OnHeartbeat(
         ShareBroker broker, ShareGroupHeartbeatRequest request, RequestAccess sender)
@@ -79,7 +92,7 @@ internal sealed class ShareGroupChecks(List<string> ids)
         var topics = request.SubscribedTopicNames
             ?? Find(table, id)?.Members.GetValueOrDefault(member)?.SubscribedTopicNames ?? [];
         var rack = request.RackId ?? Find(table, id)?.Members.GetValueOrDefault(member)?.RackId;
-        var arrivedAt = broker.Now;
+        var (arrivedAt, deadline) = (broker.Now, table?.Find(id)?.Members.NextDeadline);
         var (wanted, stored, hasHash) = ("", false, false);
         var epochs = Find(table, id) is { } found ? new ShareEpochChecks(broker, found, request) : null;
         string? problem = null;
@@ -93,7 +106,12 @@ internal sealed class ShareGroupChecks(List<string> ids)
             var intervalMs = broker.Number(id, "heartbeat.interval.ms", 5_000);
             var known = group.Members.GetValueOrDefault(member);
             var subscribed = known?.SubscribedTopicNames;
-            problem = table?.Find(id) is { } live ? epochs?.Problem(live) : null;
+            var live = table?.Find(id);
+            problem = live is null ? null : epochs?.Problem(live);
+            if (live is not null && live.Members.NextDeadline != deadline)
+            {
+                _renewed.Add((broker, live));
+            }
             if (request.MemberEpoch >= 0 && group.AssignmentEpoch == group.Epoch)
             {
                 problem ??= ProblemOfTarget(broker, group);

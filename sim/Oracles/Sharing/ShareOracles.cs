@@ -81,6 +81,7 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
     {
         _groups.OnHandled();
         var broker = _brokers[exchange.Shard.Id.Node.Value];
+        _causes.OnRequest(broker, exchange, request);
         if (!IsOn && request is ShareFetchRequest)
         {
             _world.Promises.Count([.. SharePromiseRows.Rows.Select(static it => it.Id)], Excuse.Damage);
@@ -107,6 +108,7 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
             _log.CatchUp();
             check(response);
         }
+        _causes.OnResponse(exchange);
     }
 
     public void OnMark(World world, NodeId node, string name)
@@ -117,10 +119,15 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
         }
     }
 
-    public void OnStepDone(World world, NodeId node) => _groups.OnHandled();
+    public void OnStepDone(World world, NodeId node) => _groups.OnStepDone();
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
+        if (!IsOn && happened is HighWatermarkMoved { Partition.Topic: ShareCoordinator.Topic } moved)
+        {
+            // Only the model of the state can tell which committed records a coordinator may prune.
+            _oracles.Audit!.Starts.Allow(moved.Partition, moved.HighWatermark);
+        }
         if (!IsOn || !_brokers.TryGetValue(node.Value, out var broker))
         {
             return;
@@ -242,23 +249,17 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
             ShareGroupHeartbeatRequest it => _groups.OnHeartbeat(broker, it, exchange.Access),
             ShareGroupDescribeRequest { GroupIds: [var id] } => _groups.OnDescribe(broker, id),
             DescribeShareGroupOffsetsRequest it => OfOffsets(broker, it),
-            AlterShareGroupOffsetsRequest it => Changing(Admin(it.GroupId).Of(it)),
+            AlterShareGroupOffsetsRequest it => Admin(it.GroupId).Of(it),
             DeleteShareGroupOffsetsRequest it when Admin(it.GroupId) is var checks =>
-                Changing(told => checks.OnDeleted(it, (DeleteShareGroupOffsetsResponse)told)),
+                told => checks.OnDeleted(it, (DeleteShareGroupOffsetsResponse)told),
             DeleteGroupsRequest { GroupsNames: [var id] } when Admin(id) is var checks =>
-                Changing(told => checks.OnDeleted((DeleteGroupsResponse)told)),
+                told => checks.OnDeleted((DeleteGroupsResponse)told),
             _ => ShareStateEchoes.CheckOf(broker, request),
         };
 
         bool IsHonest() => _members.Exists(it => SimNode.HostOf(new(it.Id)) == exchange.Remote.Host);
 
         ShareAdminChecks Admin(string id) => new(broker, _log, _groups, id);
-
-        Action<IResponse> Changing(Action<IResponse> check)
-        {
-            _causes.Open.Add((broker, request));
-            return check + (_ => _causes.Open.Remove((broker, request)));
-        }
     }
 
     private Action<IResponse> OfOffsets(ShareBroker broker, DescribeShareGroupOffsetsRequest request)

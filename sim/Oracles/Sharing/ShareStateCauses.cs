@@ -3,6 +3,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Groups;
+using Testbed.Node.Requests;
 using Testbed.Node.Shares;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -22,7 +23,18 @@ internal sealed class ShareStateCauses(ShareStateLog log, List<string> ids)
     private readonly HashSet<(string Group, Uuid Topic)> _retriedDeletions = [];
 
     /// <summary>The admin requests without a response.</summary>
-    public List<(ShareBroker Broker, IRequest Request)> Open { get; } = [];
+    private readonly List<(ShareBroker Broker, Exchange Exchange, IRequest Request)> _open = [];
+
+    /// <summary>DeleteGroups also deletes a share group while share.version is 0.</summary>
+    public void OnRequest(ShareBroker broker, Exchange exchange, IRequest request)
+    {
+        if (request is DeleteGroupsRequest or DeleteShareGroupOffsetsRequest or AlterShareGroupOffsetsRequest)
+        {
+            _open.Add((broker, exchange, request));
+        }
+    }
+
+    public void OnResponse(Exchange exchange) => _open.RemoveAll(it => it.Exchange == exchange);
 
     public void OnLoaded(ShareBroker broker, GroupTable table)
     {
@@ -38,7 +50,7 @@ internal sealed class ShareStateCauses(ShareStateLog log, List<string> ids)
         foreach (var key in keys.OfType<ShareGroupStatePartitionMetadataKey>())
         {
             var group = ShareGroupChecks.Find(written.Groups, key.GroupId) ?? new(key.GroupId);
-            var requests = Open.Where(it => it.Broker == broker).Select(static it => it.Request).ToList();
+            var requests = _open.Where(it => it.Broker == broker).Select(static it => it.Request).ToList();
             var resets = Resets(broker, group, requests);
             var after = new Announcement(
                 written.Groups, group.Id, group.Epoch, group.Partitions, broker.WorldTime, resets);
@@ -49,7 +61,8 @@ internal sealed class ShareStateCauses(ShareStateLog log, List<string> ids)
             {
                 var isAsked =
                     group.Members.Count == 0 && requests.Exists(it => Deletes(broker, it, group.Id, topic));
-                broker.Require(Promise, isAsked, $"{group.Id} deletes its state of {topic} unasked");
+                var words = group.Members.Count == 0 ? "unasked" : "although it has members";
+                broker.Require(Promise, isAsked, $"{group.Id} deletes its state of {topic} {words}");
             }
             _latest.Remove(before);
             _latest.Add(after);

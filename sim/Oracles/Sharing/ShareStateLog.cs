@@ -162,7 +162,7 @@ internal sealed class ShareStateLog(OracleSet oracles, ICollection<ShareBroker> 
         {
             foreach (var stored in segment.Batches.Where(it => it.End > start && it.End <= end))
             {
-                var reader = segment.ReaderOf(stored);
+                var reader = stored.Read();
                 while (reader.TryRead(out var record))
                 {
                     var fields = new WireReader(record.Key.Bytes.ToArray());

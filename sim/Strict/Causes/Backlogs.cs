@@ -3,7 +3,10 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Controller;
+using Testbed.Node.Quorum;
 using Testbed.Sim.Runs;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
 
@@ -20,6 +23,8 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
     private readonly Dictionary<(NodeId, TopicPartition), WrittenLog> _logs = [];
     private readonly Dictionary<NodeId, Instant> _delayedAt = [];
     private readonly Dictionary<NodeId, Instant> _spreadAt = [];
+    private Instant? _internalDelayedAt;
+    private Instant? _metadataLaggedAt;
 
     /// <summary>When any node was last delayed; 0 if none was.</summary>
     public Instant LastAt { get; private set; }
@@ -29,6 +34,14 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
     /// <summary>Whether a backlog may have delayed the node's responses, from this time on.</summary>
     public Excuse ExcuseFor(NodeId node, Instant since) => Excuse.Backlog.If(
         _delayedAt.TryGetValue(node, out var time) && time.PlusMs(Disturbances.SettleMs) >= since);
+
+    /// <summary>Whether a backlog may have delayed the request, on its node or at a coordinator.</summary>
+    public Excuse ExcuseFor(ServedCall call, Instant since) => ExcuseFor(call.Node, since).Or(
+        Excuse.Backlog.If(
+            _internalDelayedAt?.PlusMs(Disturbances.SettleMs) >= since && AsksCoordinators(call.Request)));
+
+    /// <summary>Whether a node has been behind the quorum's leader, from this time on.</summary>
+    public bool HasMetadataLaggedSince(Instant since) => _metadataLaggedAt >= since;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
@@ -51,16 +64,31 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
         }
     }
 
+    /// <summary>Whether the response may wait for a coordinator on another broker.</summary>
+    private static bool AsksCoordinators(IRequest request) => request
+        is ProduceRequest { TransactionalId: not null } or TxnOffsetCommitRequest or EndTxnRequest
+        or InitProducerIdRequest { TransactionalId: not null } or ShareFetchRequest or ShareAcknowledgeRequest
+        or DescribeShareGroupOffsetsRequest or AlterShareGroupOffsetsRequest or DeleteShareGroupOffsetsRequest
+        or DeleteGroupsRequest;
+
     private void OnWritten(NodeId node, in LogWritten written, WrittenLog log)
     {
         if (log.WriteTimes.Count == WritesBeforeMin)
         {
             var thirdLastAt = log.WriteTimes.Dequeue();
-            var waitsSince = (LeaderOf(node, written.Partition) ?? log).AppendedAt(log.End);
-            if (waitsSince < thirdLastAt && Now.MsSince(waitsSince) > WaitedMsMin)
+            if (HasWaited(LeaderOf(node, written.Partition) ?? log))
             {
                 Spread(node);
             }
+            if (written.Partition.Topic == MetadataQuorum.Topic
+                && cluster.Machine(node.Value).Running?.Quorum?.Leader is { } leader
+                && _logs.TryGetValue((leader, written.Partition), out var leaders) && HasWaited(leaders))
+            {
+                _metadataLaggedAt = Now;
+            }
+
+            bool HasWaited(WrittenLog source) => source.AppendedAt(log.End) is var since
+                && since < thirdLastAt && Now.MsSince(since) > WaitedMsMin;
         }
         log.WriteTimes.Enqueue(Now);
         log.End = written.EndOffset;
@@ -75,10 +103,7 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
             : null;
     }
 
-    /// <summary>
-    /// A follower fetches all partitions together, so it delays each of its leaders. Every broker depends on
-    /// the leaders of the internal topics.
-    /// </summary>
+    /// <summary>A follower fetches all partitions together, so it delays each of its leaders.</summary>
     private void Spread(NodeId node)
     {
         LastAt = Now;
@@ -96,8 +121,7 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
                 _delayedAt[partition.Leader] = Now;
                 if (TopicNames.IsInternal(topic.Name))
                 {
-                    cluster.Machines.ForEach(machine => _delayedAt[machine.Node.Id] = Now);
-                    return;
+                    _internalDelayedAt = Now;
                 }
             }
         }

@@ -22,6 +22,7 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
     public const string PromiseId = "E4";
 
     private readonly Dictionary<TopicPartition, Instant> _changedAt = [];
+    private readonly Samples _samples = new(cluster.World);
 
     AppendEvents IOracle.Reads => AppendEvents.None;
 
@@ -31,7 +32,7 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
         {
             QuorumRoleChanged change => $"the node becomes {change.Role} in quorum epoch {change.Epoch}",
             BrokerChanged { IsActive: false } change => $"broker {change.Broker} is fenced",
-            BrokerRegistering => "the broker registers again",
+            BrokerRegistering when IsRegistered(node) => "the broker registers again",
             PartitionChanged { Before: { } before, After: var after } change
                 when before.Isr.Except(after.Isr).Any(after.Replicas.Contains)
                     && IsSteady(change.Partition) && !before.Isr.Any(HasBacklog) =>
@@ -43,7 +44,9 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
             LogWentOffline log when !world.Node(node).HasHurtDisk => $"{log.Partition} goes offline",
             _ => null,
         };
-        if (words is not null && !world.Damage.IsAny && disturbances.IsQuietSince(time))
+        if ((words is not null || _samples.IsDue())
+            && world.Promises.Judges(PromiseId, world.Damage.ExcuseForAll.Or(disturbances.ExcuseSince(time)))
+            && words is not null)
         {
             world.Fail(new BrokenPromise(PromiseId, $"{words}, which no fault or operator explains"), node);
         }
@@ -52,6 +55,11 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
             _changedAt[began.Partition] = time;
         }
     }
+
+    /// <summary>
+    /// A broker that lags with its metadata learns late that an operator has unregistered it.
+    /// </summary>
+    private bool IsRegistered(NodeId broker) => cluster.Oracles.NewestMetadata.Broker(broker) is not null;
 
     private bool HasBacklog(int broker) =>
         backlogs.ExcuseFor(new NodeId(broker), cluster.World.Now) != Excuse.None;

@@ -23,10 +23,6 @@ internal sealed class CheckedTime(Cluster cluster, Disturbances disturbances, Ba
         var excuse = world.Damage.ExcuseForAll
             .Or(disturbances.ExcuseSince(now))
             .Or(Excuse.Backlog.If(hasBacklog));
-        world.Promises.Count(ConnectionsStayOpen.PromiseId, excuse);
-        world.Promises.Count(ResponsesArePrompt.PromiseId, excuse);
-        world.Promises.Count(ChangesHaveCauses.PromiseId, excuse);
-
         var passedMs = Instant.Min(now, _workEnd).MsSince(_countedUntil);
         _countedUntil = _countedUntil.PlusMs(passedMs);
         world.Promises.Count(PromiseTally.WorkloadMs, excuse, passedMs);

@@ -20,9 +20,20 @@ internal sealed class ConnectionsStayOpen(
     private const long TurnMs = 10;
 
     private readonly Dictionary<(NodeId Server, NetworkAddress Remote), Instant> _answeredAt = [];
+    private readonly LimitClosings _limits = new(cluster);
+    private readonly Samples _samples = new(cluster.World);
+
+    public void OnMark(NodeId node, string name) => _limits.OnMark(node, name);
 
     public void OnResponse(ServedCall call)
     {
+        if (_samples.IsDue())
+        {
+            var excuse = ExcuseOfPeers(call.Node, call.Sender)
+                .Or(ExcuseForDelay(call.Sender, call.BeganAt))
+                .Or(backlogs.ExcuseFor(call, call.BeganAt));
+            cluster.World.Promises.Count(PromiseId, excuse);
+        }
         if (cluster.Plan.Security is { ReauthMs: > 0 } && call.Exchange.Policy.IsOfController
             && (call.Api == ApiKey.Envelope || ErrorCauses.IsDecided(call.Api)))
         {
@@ -33,7 +44,7 @@ internal sealed class ConnectionsStayOpen(
     public void OnClosing(NodeId closer, SimConnection connection, CloseReason reason)
     {
         var (world, peer) = (cluster.World, connection.RemoteNode);
-        var isAtLimit = connection.IsAccepted && disturbances.IsAtLimit(closer);
+        var isAtLimit = connection.IsAccepted && _limits.TryTake(closer, reason);
         if (isAtLimit)
         {
             disturbances.OnHindered(closer, peer, world.Now);
@@ -42,9 +53,7 @@ internal sealed class ConnectionsStayOpen(
         {
             return;    // a client may leave at any time
         }
-        var excuse = world.Damage.ExcuseForAll
-            .Or(Excuse.Provoked.If(!disturbances.IsOrderly(closer) || !disturbances.IsOrderly(peer)))
-            .Or(Excuse.Setting.If(isAtLimit));
+        var excuse = ExcuseOfPeers(closer, peer).Or(Excuse.Setting.If(isAtLimit));
         if (excuse == Excuse.None && reason != CloseReason.Malformed)
         {
             excuse = connection.IsAccepted
@@ -59,6 +68,9 @@ internal sealed class ConnectionsStayOpen(
         var words = $"the connection to machine {peer} is closed ({reason}), which no fault explains";
         world.Fail(new BrokenPromise(PromiseId, words), closer);
     }
+
+    private Excuse ExcuseOfPeers(NodeId one, NodeId other) => cluster.World.Damage.ExcuseForAll
+        .Or(Excuse.Provoked.If(!disturbances.IsOrderly(one) || !disturbances.IsOrderly(other)));
 
     /// <summary>
     /// A fault can delay a login until its deadline, or a request until the session has ended. So can a
@@ -96,12 +108,13 @@ internal sealed class ConnectionsStayOpen(
     private Excuse ExcuseForTimeout(NodeId sender, SimConnection connection)
     {
         var since = connection.WaitsSince;
-        var isRebalancing =
-            open.Exists(call => call.Sender == sender && call.Api is ApiKey.JoinGroup or ApiKey.SyncGroup);
+        var calls = open.FindAll(call => call.Sender == sender);
+        var isRebalancing = calls.Exists(static call => call.Api is ApiKey.JoinGroup or ApiKey.SyncGroup);
         return Excuse.Setting.If(cluster.World.Now.MsSince(since) < ResponsesArePrompt.ResponseMaxMs)
             .Or(Excuse.Fault.If(connection.IsHalfOpen))
             .Or(ExcuseForDelay(sender, since))
             .Or(backlogs.ExcuseFor(connection.RemoteNode, since))
+            .Or(Excuse.Backlog.If(calls.Exists(call => backlogs.ExcuseFor(call, since) != Excuse.None)))
             .Or(Excuse.Change.If(disturbances.MovedAt.PlusMs(Disturbances.SettleMs) >= since))
             .Or(Excuse.Change.If(isRebalancing));
     }

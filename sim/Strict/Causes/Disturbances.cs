@@ -31,15 +31,11 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
     private const long FirstSettleMs = 500;
     private const long ConnectionDelayMaxMs = 1_000;
 
-    /// <summary>Another shard closes a connection so soon after the main shard has decided that.</summary>
-    private const long RelayMaxMs = 20;
-
     /// <summary>Snapshots that are closer together can delete what a follower is about to fetch.</summary>
     private const long SnapshotIntervalMinMs = 600;
 
     private readonly Dictionary<NodeId, Instant> _troubledUntil = [];
     private readonly Dictionary<int, ClientPlan> _clients = ClientsOf(cluster.Plan);
-    private readonly Dictionary<NodeId, Instant> _limitedAt = [];
     private readonly HashSet<NodeId> _deleting = [];
     private bool _hasHadReset;
     private Instant _faultUntil;
@@ -110,25 +106,10 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
     /// <summary>Whether a log on the node has ever started above offset 0.</summary>
     public bool HasDeletedRecords(NodeId node) => _deleting.Contains(node);
 
-    /// <summary>Whether a limit that the plan has set makes the node close a connection now.</summary>
-    public bool IsAtLimit(NodeId node) => _limitedAt.TryGetValue(node, out var time)
-        && Now.MsSince(Instant.Max(time, cluster.World.Node(node).PausedUntil)) <= RelayMaxMs;
-
     public void OnMark(NodeId node, string name)
     {
-        var setting = name switch
-        {
-            "idle-connection-closed" => "connections.max.idle.ms",
-            "server-partial-request-dropped" => "queued.max.request.bytes",
-            "connection-delayed" => "max.connection.creation.rate",
-            _ => null,
-        };
-        if (setting is null || cluster.Machine(node.Value).Setting(setting) is null)
-        {
-            return;
-        }
-        _limitedAt[node] = Now;
-        if (name == "connection-delayed")
+        if (name == "connection-delayed"
+            && cluster.Machine(node.Value).Setting("max.connection.creation.rate") is not null)
         {
             Disturb(Now.PlusMs(ConnectionDelayMaxMs));
         }

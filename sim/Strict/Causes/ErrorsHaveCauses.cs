@@ -90,7 +90,7 @@ internal sealed class ErrorsHaveCauses(
             | If(FollowsChange(call), ErrorCause.Change)
             | If(disturbances.HasDeletedRecords(call.Node), ErrorCause.Deletion)
             | If(_failedProducers.Contains(sender), ErrorCause.FailedProduce)
-            | If(backlogs.ExcuseFor(call.Node, since) != Excuse.None, ErrorCause.Backlog)
+            | If(backlogs.ExcuseFor(call, since) != Excuse.None, ErrorCause.Backlog)
             | If(HasLimit(call), ErrorCause.Limit);
 
         static ErrorCause If(bool isSo, ErrorCause cause) => isSo ? cause : ErrorCause.None;

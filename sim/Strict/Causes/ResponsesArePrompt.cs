@@ -20,6 +20,8 @@ internal sealed class ResponsesArePrompt(Cluster cluster, Disturbances disturban
 
     private const long WakeMaxMs = 50;
 
+    private readonly Samples _samples = new(cluster.World);
+
     private Instant Now => cluster.World.Now;
 
     public void Look(ServedCall call)
@@ -29,7 +31,8 @@ internal sealed class ResponsesArePrompt(Cluster cluster, Disturbances disturban
         {
             LookAtFetch(call, fetch);
         }
-        else if (waitedMs > ResponseMaxMs && !WaitsForOthers(call.Api) && ExcuseFor(call) == Excuse.None)
+        else if (!WaitsForOthers(call.Api) && (waitedMs > ResponseMaxMs || _samples.IsDue())
+            && cluster.World.Promises.Judges(PromiseId, ExcuseFor(call)) && waitedMs > ResponseMaxMs)
         {
             Fail(call, $"has no response after {waitedMs} ms, which no fault explains");
         }
@@ -38,7 +41,7 @@ internal sealed class ResponsesArePrompt(Cluster cluster, Disturbances disturban
     /// <summary>Returns what would explain a late response to the request.</summary>
     private Excuse ExcuseFor(ServedCall call) => disturbances.ExcuseSince(call.BeganAt)
         .Or(Excuse.Change.If(Now.MsSince(disturbances.ChangedAt) <= ResponseMaxMs))
-        .Or(backlogs.ExcuseFor(call.Node, call.BeganAt));
+        .Or(backlogs.ExcuseFor(call, call.BeganAt));
 
     /// <summary>A rebalance waits for the other members, and a new voter must catch up first.</summary>
     private static bool WaitsForOthers(ApiKey api) =>

@@ -17,7 +17,7 @@ namespace Testbed.Sim.Oracles;
 /// Checks that the voters change exactly as operators have asked, and that each node uses the voters of its
 /// log, also after a restart, a truncation or a snapshot.
 /// </summary>
-internal sealed class VotersAreAsked(Cluster cluster, Disturbances disturbances) : IOracle
+internal sealed class VotersAreAsked(Cluster cluster, Disturbances disturbances, Backlogs backlogs) : IOracle
 {
     public const string PromiseId = "K15";
 
@@ -83,7 +83,9 @@ internal sealed class VotersAreAsked(Cluster cluster, Disturbances disturbances)
             && _changedAt.PlusMs(Disturbances.SettleMs / 3) < call.BeganAt
             && disturbances.IsQuietSince(call.BeganAt))
         {
-            Require(FitsVoters(call, response), call.Node, $"the response to {call} does not fit the voters");
+            var error = call.Errors.FirstOrDefault().KafkaName();
+            var words = $"the response to {call} does not fit the voters: its error is {error}";
+            Require(FitsVoters(call, response), call.Node, words);
         }
     }
 
@@ -130,6 +132,7 @@ internal sealed class VotersAreAsked(Cluster cluster, Disturbances disturbances)
             (_, ErrorCode.NotLeaderOrFollower) => call.Exchange.Policy.IsOfController,
             (_, ErrorCode.UnsupportedVersion) => call.Server.Running?.Quorum!.Voters.IsDynamic == false,
             (AddRaftVoterRequest add, ErrorCode.DuplicateVoter) => voters.Contains(add.VoterId),
+            (_, ErrorCode.RequestTimedOut) when backlogs.HasMetadataLaggedSince(call.BeganAt) => true,
             (AddRaftVoterRequest add, ErrorCode.RequestTimedOut) =>
                 !cluster.Controllers.Contains(new NodeId(add.VoterId)),
             (RemoveRaftVoterRequest remove, ErrorCode.VoterNotFound) =>

@@ -51,6 +51,36 @@ public sealed class ExcuseTests
     }
 
     [Fact]
+    public void A_limit_explains_one_closing_with_its_reason()
+    {
+        var node = new NodeId(SmallPlan.Broker);
+        var settings = SmallPlan.Configs(("connections.max.idle.ms", "600000"));
+        var plan = SmallPlan.With() with { Nodes = [new() { Id = node.Value, Settings = settings }] };
+        var limits = new LimitClosings(new PlanRun(plan).Cluster);
+
+        limits.OnMark(node, "idle-connection-closed");
+        limits.OnMark(node, "server-partial-request-dropped");    // the plan has not set that limit
+
+        Assert.False(limits.TryTake(node, CloseReason.Local));
+        Assert.True(limits.TryTake(node, CloseReason.Timeout));
+        Assert.False(limits.TryTake(node, CloseReason.Timeout));
+    }
+
+    [Theory]
+    [InlineData(ConnectionsStayOpen.PromiseId)]
+    [InlineData(ResponsesArePrompt.PromiseId)]
+    [InlineData(ChangesHaveCauses.PromiseId)]
+    public void A_promise_of_timing_counts_its_judged_and_its_excused_occasions(string promise)
+    {
+        var plan = SmallPlan.With(new Pause(SmallPlan.Broker, 500) { Id = 1, AtMs = 2_000 });
+
+        var tally = Run(plan with { IsStrict = true, DurationMs = 10_000 }).Promises;
+
+        Assert.InRange(tally.Of(promise), 20, 120);
+        Assert.InRange(tally.Of(promise, Excuse.Fault), 10, 60);
+    }
+
+    [Fact]
     public void Damage_to_one_file_excuses_only_its_partition()
     {
         var world = Run(SmallPlan.With());

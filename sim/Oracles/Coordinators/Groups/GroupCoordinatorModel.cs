@@ -81,10 +81,14 @@ internal sealed class GroupCoordinatorModel(SimShard shard, IReadOnlyList<string
                 reply.Judge();
             }
         }
-        if (_unserved.Exists(one => one.Exchange == exchange && one.Call.ErrorOf(response) == ErrorCode.None))
+        foreach (var (_, call) in _unserved.Where(one => one.Exchange == exchange))
         {
-            var words = $"{exchange.Head.Api.Key} succeeds, although the node cannot serve the group";
-            shard.World.Fail(new BrokenPromise(KnownBeforeTold.PromiseId, words), shard.Id.Node);
+            shard.World.Promises.Count(KnownBeforeTold.PromiseId);
+            if (call.ErrorOf(response) == ErrorCode.None)
+            {
+                var words = $"{exchange.Head.Api.Key} succeeds, although the node cannot serve the group";
+                shard.World.Fail(new BrokenPromise(KnownBeforeTold.PromiseId, words), shard.Id.Node);
+            }
         }
         _unserved.RemoveAll(one => one.Exchange == exchange);
         _commits.OnResponse(exchange, response);
