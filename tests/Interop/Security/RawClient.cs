@@ -90,8 +90,10 @@ internal sealed class RawClient : IDisposable
         return body;
     }
 
+    /// <summary>Starts the client's time limit again, because a client may serve a long test.</summary>
     public async Task<byte[]> Ask(byte[] request)
     {
+        _limit.CancelAfter(Limit);
         await Send(request);
         return await Receive();
     }

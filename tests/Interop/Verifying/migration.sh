@@ -16,7 +16,7 @@ export NODE_USE_TESTBED='echo ./testbed start --config >"$1.program"'
 export NODE_USE_KAFKA='echo ./java kafka.Kafka >"$1.program"'
 export NODE_START='$(cat "$1.program") "$1.properties" >>"$1.log" 2>&1 & echo $! >"$1.pid"'
 export NODE_STOP='kill "$(cat "$1.pid")"; while [ -e "/proc/$(cat "$1.pid")/cwd" ]; do sleep 0.1; done; rm "$1.pid"'
-trap 'code=$?; kill -9 $(cat ./*.pid) || true; ((code == 0)) || tail -n 12 ./*.log >&2' EXIT
+trap 'code=$?; kill -9 $(cat ./*.pid) || true; ((code == 0)) || tail -n 3 ./*.log' EXIT
 
 keytool -genkeypair -keyalg EC -dname CN=node -ext "san=ip:$host" -keystore node.p12 -storepass secret
 keytool -exportcert -rfc -keystore node.p12 -storepass secret >node.pem

@@ -17,8 +17,8 @@ internal static class MutatedRaft
     private const string Schedules = "tests/Engine/Node/Quorum/Schedules";
     private const string TestSuffix = "Tests.cs";
 
-    /// <summary>As <see cref="RaftSchedule.Run"/>, with the bug in place.</summary>
-    public static Func<int, string?> Compile(PlantedRaftBug bug)
+    /// <summary>Returns the sources with the bug in place.</summary>
+    public static List<string> Edited(PlantedRaftBug bug)
     {
         var sources = Sources(Core).Concat(Sources(Schedules)).ToList();
         foreach (var (before, after) in bug.Edits)
@@ -30,11 +30,17 @@ internal static class MutatedRaft
             }
             sources[at] = sources[at].Replace(before, after);
         }
+        return sources;
+    }
+
+    /// <summary>As <see cref="RaftSchedule.Run"/>, with the bug in place.</summary>
+    public static Func<int, string?> Compile(PlantedRaftBug bug)
+    {
         using var assembly = new MemoryStream();
         SourceCompiler.Emit(
             SourceCompiler.Of(
                 "MutatedRaft",
-                sources.Select(static text => SourceCompiler.Tree(text)),
+                Edited(bug).Select(static text => SourceCompiler.Tree(text)),
                 "Testbed.Node",
                 "Testbed.Tests.Engine"),
             assembly);

@@ -17,6 +17,11 @@ public sealed class PlantedRaftBugTests(ITestOutputHelper output)
     [MemberData(nameof(Usual))]
     public void Random_schedules_find_the_bug(string name) => Find(name);
 
+    [Fact]
+    public void The_edits_of_all_bugs_fit_the_sources() => Assert.All(
+        PlantedRaftBugs.All,
+        static bug => Assert.Contains(MutatedRaft.Edited(bug), text => text.Contains(bug.Edits[0].After)));
+
     [LongTheory]
     [MemberData(nameof(Rare))]
     public void Many_random_schedules_find_the_bug(string name) => Find(name);

@@ -60,10 +60,10 @@ internal static class PlantedRaftBugs
                 "return Offset.Max(reached, highWatermark);"),
         ]) { IsRare = true },
         new("a high watermark is believed before the logs agree", [
-            ("        if (answer.Diverging is { } end)",
-                "        _committed = answer.HighWatermark;\n        if (answer.Diverging is { } end)"),
+            ("        if (response.Diverging is { } end)",
+                "        _committed = response.HighWatermark;\n        if (response.Diverging is { } end)"),
             ("        // Accept the high watermark only now that the log is known to match the leader's.\n"
-                + "        _committed = answer.HighWatermark;\n", ""),
+                + "        _committed = response.HighWatermark;\n", ""),
         ]) { IsRare = true },
         new("voters change twice at a time", [
             ("return highWatermark > epochStart && highWatermark > votersAt",
