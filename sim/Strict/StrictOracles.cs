@@ -94,6 +94,11 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
     /// <summary>A damaged replica may never recover, which explains errors and delays elsewhere.</summary>
     private bool IsIntact => !_world.Damage.IsAny;
 
+    public Excuse ExcuseFor(NodeId client, Instant since) => Excuse.Damage.If(!IsIntact)
+        .Or(Disturbances.ExcuseSince(since))
+        .Or(Excuse.Fault.If(Disturbances.WasTroubled(client, since)))
+        .Or(Excuse.Backlog.If(_backlogs.LastAt.PlusMs(Disturbances.SettleMs) >= since));
+
     public void OnRequest(NodeId node, Exchange exchange, IRequest request)
     {
         if (IsOn && _hosts.TryGetValue(exchange.Remote.Host, out var sender))

@@ -104,17 +104,23 @@ public sealed class ExpectedState
     internal OracleSet? Inside => IsReal ? null : Oracles;
 
     /// <summary>
-    /// Whether there is no valid reason yet to evict a member of the group. Reasons are a fault, an admin
-    /// client that changes __consumer_offsets, static members, and mixed group protocols. Settings that
-    /// delay replication are another, because a member then waits long for each commit.
+    /// Returns a reason to evict a member that its coordinator has known at this time. An admin client that
+    /// changes __consumer_offsets, static members and mixed group protocols provoke that. Only a strict plan
+    /// knows when a fault is over.
     /// </summary>
-    internal bool IsUndisturbed(string group)
+    internal Excuse ExcuseForEviction(string group, NodeId client, Instant knownAt)
     {
         var members = _plan.Clients.OfType<GroupMemberPlan>().Where(one => one.Group == group).ToList();
-        return !IsReal && _plan.Faults.All(fault => new Instant(0).PlusMs(fault.AtMs) > _world.Now)
-            && !_plan.Clients.Any(static one => one is OperatorPlan && one.Topic == GroupCoordinator.Topic)
-            && _world.Trace.Strict?.IsTimely != false
-            && members.TrueForAll(one => one.Instance is null && one.Protocol == members[0].Protocol);
+        if (_plan.Clients.Any(static one => one is OperatorPlan && one.Topic == GroupCoordinator.Topic)
+            || members.Exists(one => one.Instance is not null || one.Protocol != members[0].Protocol))
+        {
+            return Excuse.Provoked;
+        }
+        if (IsReal || _plan.Faults.Any(fault => new Instant(0).PlusMs(fault.AtMs) <= _world.Now))
+        {
+            return (IsReal ? null : _world.Trace.Strict?.ExcuseFor(client, knownAt)) ?? Excuse.Fault;
+        }
+        return Excuse.Setting.If(_world.Trace.Strict?.IsTimely == false);
     }
 
     /// <summary>

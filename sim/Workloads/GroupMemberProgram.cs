@@ -31,6 +31,8 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
     private readonly SortedDictionary<int, (string Member, int Generation)> _since = [];    // by partition
     private GroupConsumer _consumer = null!;
     private string? _instance = plan.Instance;
+    private Instant _knownAt;    // when the coordinator has last given it partitions or accepted its commit
+    private bool _hasOverslept;  // has exceeded its poll interval since its last assignment
 
     public bool HasCaughtUp => client.Expected.IsReadToEnd(topic, _group.ReadEnd);
 
@@ -74,7 +76,8 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
 
             // Disk damage may erase the group's records, and its generation numbers then repeat.
             client.Check(client.Expected.IsDamaged ? null : broken);
-            client.Expected.Promises.Count("G11", ExcuseForLoss);
+            _hasOverslept = false;
+            OnKnown();
             client.Shard.Trace.Mark("client.partition-assigned");
         }
     }
@@ -96,8 +99,14 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
             : null);
     }
 
-    private Excuse ExcuseForLoss => Excuse.Provoked.If(plan.SlowOneIn > 0)
-        .Or(Excuse.Fault.If(!client.Expected.IsUndisturbed(plan.Group)));
+    private Excuse ExcuseForLoss => Excuse.Provoked.If(_hasOverslept)
+        .Or(client.Expected.ExcuseForEviction(plan.Group, client.Node, _knownAt));
+
+    private void OnKnown()
+    {
+        client.Expected.Promises.Count("G11", ExcuseForLoss);
+        _knownAt = client.Shard.Now;
+    }
 
     private GroupOptions Membership() => new()
     {
@@ -134,6 +143,7 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
             }
             if (plan.SlowOneIn > 0 && client.Expected.IsWorkTime && _random.Chance(1, plan.SlowOneIn))
             {
+                _hasOverslept = true;
                 await client.Shard.Delay(_random.Between(PollIntervalMaxMs, 2 * PollIntervalMaxMs));
             }
             if (_random.Chance(1, plan.CommitsOneIn))
@@ -190,6 +200,10 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
             // A member must not commit without a generation. The coordinator cannot fence such a commit,
             // because it looks like a commit from a consumer with manual assignment.
             client.Check(new BrokenPromise("G4", $"a non-member committed offsets for group {plan.Group}"));
+        }
+        if (result.IsOk && offsets.Count > 0)
+        {
+            OnKnown();
         }
         foreach (var (partition, next) in offsets)
         {

@@ -130,6 +130,27 @@ internal static class UndoneFixes
             new("sim/Strict/Causes/ChangesHaveCauses.cs", " when IsRegistered(node)", ""),
         ]),
 
+        // A write may not wait, although min.insync.replicas has just been raised above its ISR.
+        new("min-isr-raised-behind-a-write", ["E3"], [
+            new(
+                "sim/Strict/Causes/ResponsesArePrompt.cs",
+                "LeadersTakeRecords.WaitsForTheIsr(call)",
+                "false"),
+        ]),
+
+        // A coordinator may not report a load whose log has just gone offline.
+        new("load-of-an-offline-log", ["T12"], [
+            new(
+                "sim/Oracles/Coordinators/CoordinatorTerm.cs",
+                "Count(\"offline\") > 0 ? null : false",
+                "false"),
+        ]),
+
+        // The oracle overlooks the empty classic group that replaces a streams group.
+        new("classic-group-in-generation-0", ["G6"], [
+            new("sim/Oracles/Groups/LiveGroup.cs", "{ Generation: 0, Recorded: null }", "{ Generation: 0 }"),
+        ]),
+
         // Restored files have no modification time, so retention deletes them at once.
         new("restored-files-without-a-time", ["R1"], [
             new(

@@ -63,11 +63,20 @@ internal sealed class CoordinatorTerm(
         node.Image.Topic(partition.Name.Topic) is { } topic
         && CoordinatorTopic.PartitionOf(key, topic.Partitions.Count) == partition.Name.Partition;
 
-    /// <summary>Whether the node leads more partitions than it has loaded; null while it starts.</summary>
-    public static bool? IsLoading(SimShard shard, string topic, int loadedCount) =>
-        shard.World.Node(shard.Id.Node).View is { } view
-            ? view.Partitions.Count(it => it.Partition.Topic == topic && it.Role == "leader") > loadedCount
-            : null;
+    /// <summary>
+    /// Whether the node leads more partitions than it has loaded. Null while it starts, or if the load of a
+    /// log that has just gone offline may not have ended yet.
+    /// </summary>
+    public static bool? IsLoading(SimShard shard, string topic, int loadedCount)
+    {
+        if (shard.World.Node(shard.Id.Node).View is not { } view)
+        {
+            return null;
+        }
+        return Count("leader") > loadedCount ? true : Count("offline") > 0 ? null : false;
+
+        int Count(string role) => view.Partitions.Count(it => it.Partition.Topic == topic && it.Role == role);
+    }
 
     public long Setting(string name) => node.Values.InForce.Long(name);
 

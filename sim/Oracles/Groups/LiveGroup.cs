@@ -44,7 +44,7 @@ internal sealed record LiveGroup(
             .OrderBy(static record => record.Name, StringComparer.Ordinal);
         var members = (group.Members as ClassicMembers)?.Group;
         var isSettled = members is { State: ClassicState.Stable }
-            or { State: ClassicState.Empty, Generation: > 0 };
+            or ({ State: ClassicState.Empty } and not { Generation: 0, Recorded: null });
         return new LiveGroup(
             [.. offsets],
             isSettled ? copies.Of(ClassicRecords.Describe(members!)) : null,

@@ -30,6 +30,11 @@ internal sealed class LeadersTakeRecords(Cluster cluster, Disturbances disturban
         }
     }
 
+    /// <summary>Whether a write waits at a leader whose ISR is now below min.insync.replicas.</summary>
+    public static bool WaitsForTheIsr(ServedCall call) => call.Request is ProduceRequest { Acks: -1 } produce
+        && produce.TopicData.Any(topic =>
+            topic.PartitionData.Any(part => LeadOf(call, topic, part.Index) is { HasEnoughInSync: false }));
+
     public void OnResponse(ServedCall call, IResponse response)
     {
         if (call is not { Leads: { } before, Errors.Count: > 0, Request: ProduceRequest produce }

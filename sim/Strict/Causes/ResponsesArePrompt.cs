@@ -41,6 +41,7 @@ internal sealed class ResponsesArePrompt(Cluster cluster, Disturbances disturban
     /// <summary>Returns what would explain a late response to the request.</summary>
     private Excuse ExcuseFor(ServedCall call) => disturbances.ExcuseSince(call.BeganAt)
         .Or(Excuse.Change.If(Now.MsSince(disturbances.ChangedAt) <= ResponseMaxMs))
+        .Or(Excuse.Change.If(LeadersTakeRecords.WaitsForTheIsr(call)))
         .Or(backlogs.ExcuseFor(call, call.BeganAt));
 
     /// <summary>A rebalance waits for the other members, and a new voter must catch up first.</summary>

@@ -2,6 +2,7 @@ using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Node.Requests;
+using Testbed.Sim.Oracles;
 using Testbed.Wire;
 
 namespace Testbed.Sim;
@@ -11,6 +12,9 @@ internal interface IStrictWatcher
 {
     /// <summary>False if the plan's delays or timeouts explain anything that depends on time.</summary>
     bool IsTimely { get; }
+
+    /// <summary>Returns what may have delayed a client's requests, from this time on.</summary>
+    Excuse ExcuseFor(NodeId client, Instant since);
 
     void OnRequest(NodeId node, Exchange exchange, IRequest request);
 
