@@ -12,9 +12,15 @@ internal sealed class PortReservation : IDisposable
 {
     public const string Host = "127.0.0.1";
 
-    private Socket? _socket = Bind(0);
+    private Socket? _socket;
 
-    public PortReservation() => Port = ((IPEndPoint)_socket!.LocalEndPoint!).Port;
+    /// <param name="port">0 for a free port.</param>
+    /// <exception cref="SocketException">Another program has the port.</exception>
+    public PortReservation(int port = 0)
+    {
+        _socket = Bind(port);
+        Port = ((IPEndPoint)_socket.LocalEndPoint!).Port;
+    }
 
     public int Port { get; }
 

@@ -20,6 +20,8 @@ internal sealed class ProxyConnection(Socket client, int broker, RequestRules ru
     private const int FrameBytesMax = 1 << 28;
 
     private readonly Socket _upstream = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+    private IConnectionTap? _tap;
+    private bool _hasBegun;
 
     /// <summary>The client.id of the latest request; null before the first.</summary>
     public string? ClientId { get; private set; }
@@ -45,6 +47,7 @@ internal sealed class ProxyConnection(Socket client, int broker, RequestRules ru
         finally
         {
             Dispose();
+            _tap?.OnClosed();
         }
     }
 
@@ -60,7 +63,14 @@ internal sealed class ProxyConnection(Socket client, int broker, RequestRules ru
         var frame = await ReadFrame(down);
         var (header, request) = Parse(frame);
         ClientId = header.ClientId;
-        var effect = request is null ? null : rules.Match(request, ClientId, broker);
+        if (!_hasBegun && ClientId != TestAdmin.ClientId)
+        {
+            _tap = rules.Tap(client, broker);
+        }
+        _hasBegun = true;
+        var tap = request is null ? null : _tap;
+        var effect = (tap is null ? null : await tap.OnRequest(request!))
+            ?? (request is null ? null : rules.Match(request, ClientId, broker));
         await Task.Delay(effect?.Delay ?? TimeSpan.Zero);
         var hasResponse = request is not ProduceRequest { Acks: 0 };
         if (effect is { LosesRequest: true } || (effect is { Error: not null } && !hasResponse))
@@ -74,16 +84,16 @@ internal sealed class ProxyConnection(Socket client, int broker, RequestRules ru
             return true;
         }
         await up.WriteAsync(frame);
-        if (!hasResponse)
+        var response = hasResponse ? await ReadFrame(up) : null;
+        var read = response is not null && (tap is not null || request is MetadataRequest)
+            ? ReadResponse(response, request!.ApiKey, header.RequestApiVersion)
+            : null;
+        if (read is MetadataResponse metadata)
         {
-            return true;
+            rules.Learn(metadata);
         }
-        var response = await ReadFrame(up);
-        if (request is MetadataRequest)
-        {
-            rules.Learn(ReadMetadata(response, header.RequestApiVersion));
-        }
-        if (effect is { LosesResponse: true })
+        if ((tap is not null && !await tap.OnResponse(request!, read))
+            || (hasResponse && effect is { LosesResponse: true }))
         {
             return false;
         }
@@ -101,11 +111,11 @@ internal sealed class ProxyConnection(Socket client, int broker, RequestRules ru
         return (header, isKnown ? ApiCatalogue.ReadRequest(key, ref reader, version) : null);
     }
 
-    private static MetadataResponse ReadMetadata(byte[] frame, short version)
+    private static IResponse ReadResponse(byte[] frame, ApiKey api, short version)
     {
         var reader = new WireReader(frame.AsMemory(SizeBytes));
-        ResponseFrame.ReadHeader(ref reader, ApiKey.Metadata, version);
-        return MetadataResponse.Read(ref reader, version);
+        ResponseFrame.ReadHeader(ref reader, api, version);
+        return ApiCatalogue.ReadResponse(api, ref reader, version);
     }
 
     private static byte[] Encode(RequestHeader header, IResponse response)

@@ -8,11 +8,11 @@ using Testbed.Node.Settings;
 namespace Testbed.Testing;
 
 /// <summary>One broker of a test cluster: its ports, its proxy, and its node while that runs.</summary>
-internal sealed class TestBroker(int id, string directory, RequestRules rules) : IDisposable
+internal sealed class TestBroker(int id, string directory, RequestRules rules, int port) : IDisposable
 {
     private const int StartSecondsMax = 60;
 
-    private readonly PortReservation _client = new();
+    private readonly PortReservation _client = new(port);
     private readonly PortReservation _peer = new();
     private readonly PortReservation _controller = new();
     private NodeSettings? _settings;

@@ -23,16 +23,18 @@ public sealed class TestCluster : IAsyncDisposable
     private static readonly TimeSpan FailoverMax = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan FailoverPoll = TimeSpan.FromMilliseconds(50);
 
-    private readonly RequestRules _rules = new();
+    private readonly ClusterWiring _wiring;
     private readonly List<TestBroker> _brokers = [];
     private readonly DirectoryInfo _directory;
     private readonly Lazy<RegistryProxy> _registry;
     private bool _isDisposed;
 
-    private TestCluster(DirectoryInfo directory)
+    private TestCluster(DirectoryInfo directory, ClusterWiring wiring)
     {
-        _directory = directory;
-        _registry = new(() => new(() => _brokers.Find(static broker => broker.IsServing)?.ServingNode));
+        (_directory, _wiring) = (directory, wiring);
+        Rules = new RequestRules { Tap = wiring.Tap };
+        _registry = new(() => new(
+            () => _brokers.Find(static broker => broker.IsServing)?.ServingNode, wiring.RegistryPort));
     }
 
     /// <summary>The value for a client's bootstrap.servers. It stays the same after restarts.</summary>
@@ -46,16 +48,24 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>The folder that has one log directory for each broker, named after its id.</summary>
     public string DataDirectory => _directory.FullName;
 
+    internal int FirstPort => _brokers[0].ClientPort;
+
+    internal RequestRules Rules { get; }
+
     /// <summary>Starts a cluster, and completes when all brokers serve requests.</summary>
     /// <param name="brokers">The number of brokers, 1 to 20. The first three are also controllers.</param>
     /// <param name="settings">Entries of server.properties, which replace the defaults for tests.</param>
     /// <exception cref="TestClusterException">A setting is invalid, or a broker could not start.</exception>
-    public static async Task<TestCluster> Start(
-        int brokers = 1, IReadOnlyDictionary<string, string>? settings = null)
+    public static Task<TestCluster> Start(
+        int brokers = 1, IReadOnlyDictionary<string, string>? settings = null) =>
+        Start(brokers, settings, new());
+
+    internal static async Task<TestCluster> Start(
+        int brokers, IReadOnlyDictionary<string, string>? settings, ClusterWiring wiring)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(brokers, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(brokers, BrokersMax);
-        var cluster = new TestCluster(Directory.CreateTempSubdirectory("testbed-cluster-"));
+        var cluster = new TestCluster(Directory.CreateTempSubdirectory("testbed-cluster-"), wiring);
         try
         {
             await cluster.StartBrokers(brokers, settings).ConfigureAwait(false);
@@ -130,7 +140,7 @@ public sealed class TestCluster : IAsyncDisposable
     /// Starts a rule for the requests of one API. Of several matching rules, the oldest applies. Rules apply
     /// to clients only, and not to requests between brokers.
     /// </summary>
-    public RequestRule On(ApiKey api) => _rules.Add(new RequestRule(api, _brokers.Count));
+    public RequestRule On(ApiKey api) => Rules.Add(new RequestRule(api, _brokers.Count));
 
     /// <exception cref="TestClusterException">A broker has stopped by itself during the test.</exception>
     public async ValueTask DisposeAsync()
@@ -157,7 +167,8 @@ public sealed class TestCluster : IAsyncDisposable
     {
         for (var id = 1; id <= count; id++)
         {
-            _brokers.Add(new TestBroker(id, Path.Combine(DataDirectory, $"{id}"), _rules));
+            var port = id == 1 ? _wiring.Port : 0;
+            _brokers.Add(new TestBroker(id, Path.Combine(DataDirectory, $"{id}"), Rules, port));
         }
         var controllers = _brokers.Take(ControllersMax).ToList();
         _brokers.ForEach(broker => broker.Configure(TestSettings.Of(broker, controllers, count, settings)));

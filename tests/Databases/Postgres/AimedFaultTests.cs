@@ -45,7 +45,7 @@ public sealed class AimedFaultTests
     {
         var (seen, run) = Replay($"{effect},{AtUpdate},25000", instances: 2);
 
-        var story = new RunStory(run).Lines.Select(static line => line.Text).ToList();
+        var story = ScenarioStory.Of(run).Lines.Select(static line => line.Text).ToList();
         Assert.Equal("0 0 #1 #0 #1 #0, then 1", seen);
         Assert.Contains(words, story);
         Assert.Contains("shop-1 read t (1): got one row", story);

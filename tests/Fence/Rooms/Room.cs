@@ -12,6 +12,7 @@ internal sealed record Room(string Folder, string Namespace, IReadOnlyList<strin
     /// <summary>The compiler loads it beside Wire; it is no part of any program.</summary>
     public const string Generator = "engine/Wire.Generator";
 
+    private const string Common = "runner/Testing/Common";
     private const string Simulation = "runner/Testing/Simulation";
     private const string GeneratorNamespace = "Testbed.Wire.Generator";
 
@@ -28,7 +29,8 @@ internal sealed record Room(string Folder, string Namespace, IReadOnlyList<strin
         new("sim", "Testbed.Sim", ["engine/Node", "engine/Client", "models"]),
         new("net", "Testbed.Net", ["engine/Node", "engine/Client"]),
         new("runner/Testing/Broker", "Testbed.Testing", ["net", "runner/Schemas"]),
-        new(Simulation, "Testbed.Testing.Simulation", ["sim", "runner/Schemas"]),
+        new(Common, "Testbed.Testing", ["sim"]),
+        new(Simulation, "Testbed.Testing.Simulation", [Common, "runner/Schemas"]),
         new("runner/Testing/Xunit", "Testbed.Testing.Simulation", [Simulation]),
         new("runner/Testing/Xunit3", "Testbed.Testing.Simulation", [Simulation]),
         new("runner/Testing/Coyote", "Testbed.Testing.Coyote", ["sim"]),
@@ -42,7 +44,7 @@ internal sealed record Room(string Folder, string Namespace, IReadOnlyList<strin
         {
             ReleasedNamespaces = ["Testbed.Runner.Monitoring", "Testbed.Runner.Web"],
         },
-        new("runner", "Testbed.Runner", ["sim", "runner/Server", "models"]),
+        new("runner", "Testbed.Runner", ["sim", "runner/Server", "runner/Testing/Broker", Common, "models"]),
     ];
 
     /// <summary>The rooms that a template's code uses as packages, without a project reference.</summary>

@@ -112,7 +112,7 @@ internal sealed class ConsumerCalls(ClientLink link, GroupOptions group, Func<IR
         }
         var record = new ToldRecord(
             ToldRecord.PlaceOf(new EnginePartition(raw.Topic, raw.Partition), raw.Offset),
-            CallWords.Message(Host.Run, raw.Topic, typed, raw.Message));
+            KafkaWords.Message(Host.Run, raw.Topic, typed, raw.Message));
         var isAgain = Host.Run.Journal.CountRead(group.GroupId, record);
         _lastTopic = raw.Topic;
         LastRead[new EnginePartition(raw.Topic, raw.Partition)] = raw.Offset;

@@ -24,7 +24,7 @@ internal static class KafkaCalls
             host.Run.Work.OnInput(topic);
         }
         var raw = new Message<byte[], byte[]> { Key = key!, Value = value!, Headers = headers };
-        var words = $"sent {CallWords.Message(host.Run, topic, message, raw)} to {topic}";
+        var words = $"sent {KafkaWords.Message(host.Run, topic, message, raw)} to {topic}";
         return host.Calls.Begin(new ServiceCall(host, ServiceCallKind.Produce, topic, words)
         {
             Variant = value is null ? 1 : 0, TimeoutMs = timeoutMs,
@@ -36,7 +36,7 @@ internal static class KafkaCalls
     {
         if (error.IsError || result.Offset.Value < 0 || call.Entry is not { } entry)
         {
-            call.End(CallWords.Result(error));
+            call.End(KafkaWords.Result(error));
             return;
         }
         entry.Written = ToldRecord.PlaceOf(result.Partition, result.Offset.Value);
@@ -83,7 +83,7 @@ internal static class KafkaCalls
     public static void OnAutoCommit(
         this ServiceHost host, SortedDictionary<EnginePartition, OffsetAndMetadata> offsets, Error error) =>
         host.Run.Journal.Add(host, EntryKind.Call, $"auto-committed {Done(offsets)}")?.Result =
-            CallWords.Result(error);
+            KafkaWords.Result(error);
 
     /// <summary>Names the last record that is done, which is one below the committed offset.</summary>
     private static string Done(SortedDictionary<EnginePartition, OffsetAndMetadata> offsets) =>

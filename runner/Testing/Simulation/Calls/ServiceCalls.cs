@@ -59,7 +59,7 @@ internal sealed class ServiceCalls(ServiceHost host)
         call.Situation = _previous = _previous.Then(call, pace);
         call.Branches = [.. host.Process.Branches];
         host.Process.Branches.Clear();
-        call.Cause = Reads.CauseOf(call);
+        call.Cause = Reads.CauseOf(call.Kind, call.Words, call.Place);
         host.Run.Aimed.Before(call);
         _previousAt = host.Run.World.Now;
         host.Run.Journal.OnBegun(call);
@@ -89,7 +89,7 @@ internal sealed class ServiceCalls(ServiceHost host)
         }
         catch (Exception error) when (IsLive)
         {
-            call.End(CallWords.Failure(error));
+            call.End(KafkaWords.Failure(error));
             throw;
         }
         call.End();

@@ -1,10 +1,9 @@
 using System;
 using System.Collections.Generic;
-using System.Globalization;
 using System.Linq;
-using System.Numerics;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
+using static Testbed.Testing.AimedFaultText;
 
 namespace Testbed.Testing.Simulation;
 
@@ -97,32 +96,7 @@ internal sealed record ScenarioCase(ulong Seed, int Machines, string Inputs)
         + (HasOffsetGaps ? ":g" : "")
         + (HasBacklog ? ":b" : "")
         + (DurationMs is { } ms ? $":d{ms}" : "")
-        + string.Concat(Aimed.Select(static one =>
-            $":{CallWords.Name(one.Effect)},{one.Node},{(one.IsAfter ? "after" : "before")},"
-            + $"{CallWords.Name(one.Call)},{Uri.EscapeDataString(one.Target)},{one.Nth},{one.ForMs}"
-            + (one is { Repeats: 0, How: CallFailure.Error }
-                ? ""
-                : $",{one.Repeats},{CallWords.Name(one.How)}")));
-
-    private static T Number<T>(string text)
-        where T : INumber<T> => T.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture);
-
-    private static T Named<T>(string text)
-        where T : struct, Enum =>
-        Array.FindAll(Enum.GetValues<T>(), one => CallWords.Name(one) == text) is [var found]
-            ? found
-            : throw new FormatException();
-
-    private static AtCall FaultOf(string[] fields) => fields switch
-    {
-        [var effect, var node, ("before" or "after") and var side, var call, var target, var nth, var ms] =>
-            new AtCall(
-                Number<int>(node), Named<CallEffect>(effect), side == "after", Named<ServiceCallKind>(call),
-                Uri.UnescapeDataString(target), Number<int>(nth), Number<int>(ms)),
-        [.. { Length: 7 } first, var repeats, var how] =>
-            FaultOf(first) with { Repeats = Number<int>(repeats), How = Named<CallFailure>(how) },
-        _ => throw new FormatException(),
-    };
+        + string.Concat(Aimed.Select(static one => $":{TextOf(one)}"));
 
     private ScenarioCase With(string part) => part.Split(',') switch
     {

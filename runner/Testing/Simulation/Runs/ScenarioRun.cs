@@ -314,7 +314,7 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
         }
     }
 
-    public ToldRun Tell() => RunStory.Tell(this);
+    public ToldRun Tell() => ScenarioStory.Tell(this);
 
     public void OnActivity() => ActiveAt = World.Now;
 

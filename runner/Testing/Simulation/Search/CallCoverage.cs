@@ -29,6 +29,10 @@ internal sealed class CallCoverage(ClusterFaults allowed)
 
     private readonly Dictionary<int, TraitFrequency> _branches = [];
     private readonly OrderedDictionary<long, CallShapes> _shapes = [];    // by target
+
+    /// <summary>For each trait, its call that came after the fewest faults.</summary>
+    private readonly Dictionary<CallTrait, CallSighting> _examples = [];
+
     private List<List<CallSighting>> _recent = [];    // the calls of the last runs, the newest run first
     private int _runCount;
 
@@ -74,7 +78,10 @@ internal sealed class CallCoverage(ClusterFaults allowed)
             : null);
         CallTrait[] traits = [.. situation, .. code.OfType<CallTrait>()];
         var seen = new CallSighting(new CallPoint(call), previous?.Point, way, faults, traits, branches);
-        Array.ForEach(traits, trait => trait.Example = trait.Example?.Faults < faults ? trait.Example : seen);
+        foreach (var trait in traits.Where(one => !(_examples.GetValueOrDefault(one)?.Faults < faults)))
+        {
+            _examples[trait] = seen;
+        }
         SharedSessionMs = seen.Point.SharesGroup ? seen.Point.SessionMs : SharedSessionMs;
         LastCommit = _runCount == 1 && call.Kind == ServiceCallKind.Commit ? seen : LastCommit;
         _recent[0].Add(seen);
@@ -107,7 +114,7 @@ internal sealed class CallCoverage(ClusterFaults allowed)
         var traits = _traits.SelectMany(static kind => kind.Values)
             .Concat(_shapes.Values.SelectMany(static shapes => shapes.Traits));
         var options =
-            from seen in traits.Select(static one => one.Example!)
+            from seen in traits.Select(one => _examples[one])
             where seen.Way.Aimed.Count < RareCallAimer.FaultsMax
             from side in Enum.GetValues<CallSide>()
             from effect in CallPoint.Effects
@@ -136,7 +143,7 @@ internal sealed class CallCoverage(ClusterFaults allowed)
         {
             _shapes[call.Situation.Target] = shapes = new CallShapes();
         }
-        return shapes?.Find(call);
+        return shapes?.Find($"{call.Words} {call.Cause?.Content}");
     }
 
     /// <summary>Adds the trait if it is new. Returns null if there is no room for it.</summary>

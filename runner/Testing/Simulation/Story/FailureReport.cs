@@ -36,26 +36,17 @@ internal sealed class FailureReport(ClusterScenario scenario, Trial failed)
                 .Append(error is KafkaException ? nameof(KafkaException) : error.GetType().Name)
                 .Append(">() to it.\n");
         }
-        Section(text, "What happened", new RunStory(run).Lines.Select(static line => $"{line}"));
-        Section(text, "Inputs", scenario.Inputs.Describe(one.Seed, one.Inputs));
-        Section(text, "Last log lines", run.Lines);
-        Section(text, "Warning", warnings.Concat(SetUpFields.Warnings(run)));
+        text.AppendSection("What happened", ScenarioStory.Of(run).Lines.Select(static line => $"{line}"));
+        text.AppendSection("Inputs", scenario.Inputs.Describe(one.Seed, one.Inputs));
+        text.AppendSection("Last log lines", run.Lines);
+        text.AppendSection("Warning", warnings.Concat(SetUpFields.Warnings(run)));
         var replay = scenario.UsesXunit
             ? $"[ClusterProperty({KeptSettings()}Replay = \"{one}\")]"
             : $"Add Replay = \"{one}\" to the Settings of the ClusterScenario.";
-        Section(text, "Repeat it", [replay]);
-        Section(
-            text, "See its timeline",
+        text.AppendSection("Repeat it", [replay]);
+        text.AppendSection("See its timeline",
             [$"testbed sim show \"{path}\" --assembly \"{scenario.AssemblyPath}\""]);
         return text.ToString();
-    }
-
-    private static void Section(StringBuilder text, string title, IEnumerable<string> lines)
-    {
-        if (lines.ToList() is [_, ..] all)
-        {
-            text.Append('\n').Append(title).Append(":\n  ").AppendJoin("\n  ", all).Append('\n');
-        }
     }
 
     /// <summary>

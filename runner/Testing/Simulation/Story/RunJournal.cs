@@ -131,7 +131,8 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
         Tally.Gaps.OnFault(call);
         Tally.Deployments += fault.Effect == CallEffect.Deploy ? 1 : 0;
         Tally.LostResponses += fault.Effect == CallEffect.LoseResponse ? 1 : 0;
-        return Add(call.Node, EntryKind.Fault, FaultWords.Of(fault, call), call.Cause);
+        var words = FaultWords.Of(fault, call.Host.Name, call.Words, call.Server?.Name);
+        return Add(call.Node, EntryKind.Fault, words, call.Cause);
     }
 
     /// <summary>Tells a call of <see cref="ClusterTroubles"/>.</summary>

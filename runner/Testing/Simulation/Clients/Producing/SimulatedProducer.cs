@@ -168,7 +168,7 @@ internal sealed class SimulatedProducer<TKey, TValue>(
         });
         if (session.Send(outgoing) is { } refusal)
         {
-            call.End(CallWords.Result(refusal));
+            call.End(KafkaWords.Result(refusal));
             throw new ProduceException<TKey, TValue>(refusal, Unsent(to, message));
         }
 

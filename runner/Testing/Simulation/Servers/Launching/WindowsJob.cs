@@ -1,11 +1,8 @@
 using System;
 using System.Collections.Generic;
-using System.ComponentModel;
 using System.Diagnostics;
 using System.IO;
-using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
-using Microsoft.Win32.SafeHandles;
 
 namespace Testbed.Testing.Simulation;
 
@@ -18,26 +15,15 @@ internal sealed class WindowsJob : IDisposable
 {
     private const string OwnerFile = "owner";    // open for as long as the folder is in use
 
-    // JOBOBJECT_EXTENDED_LIMIT_INFORMATION starts with two 64-bit times, which the flags follow.
-    private const int ExtendedLimits = 9;
-    private const int FlagsIndex = 4;
-    private const int KillOnClose = 0x2000;
-
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    private readonly SafeFileHandle _job = CreateJobObjectW(0, 0);
+    private readonly JobObject _job = new();
     private readonly string _folder;
     private readonly ServerOutput _output;
     private readonly FileStream _owner;
 
     public WindowsJob(ServerPlan plan, ServerOutput output)
     {
-        var limits = new int[(Environment.Is64BitProcess ? 144 : 112) / sizeof(int)];
-        limits[FlagsIndex] = KillOnClose;
-        if (!SetInformationJobObject(_job, ExtendedLimits, limits, limits.Length * sizeof(int)))
-        {
-            throw new Win32Exception();
-        }
         (_folder, _output) = (plan.Folder, output);
         var siblings = Directory.CreateDirectory(_folder).Parent!;
         _owner = new FileStream(Path.Combine(_folder, OwnerFile), FileMode.CreateNew);
@@ -80,22 +66,8 @@ internal sealed class WindowsJob : IDisposable
         var start = PrivateServer.StartOf(command);
         start.WorkingDirectory = _folder;
         var process = Process.Start(start)!;
-        if (!AssignProcessToJobObject(_job, process.SafeHandle) && !process.HasExited)
-        {
-            var error = new Win32Exception();
-            process.Kill(entireProcessTree: true);
-            throw error;
-        }
+        _job.Add(process);
         _output.Follow(process);
         return process;
     }
-
-    [DllImport("kernel32", SetLastError = true)]
-    private static extern SafeFileHandle CreateJobObjectW(nint attributes, nint name);
-
-    [DllImport("kernel32", SetLastError = true)]
-    private static extern bool SetInformationJobObject(SafeFileHandle job, int kind, int[] value, int size);
-
-    [DllImport("kernel32", SetLastError = true)]
-    private static extern bool AssignProcessToJobObject(SafeFileHandle job, SafeProcessHandle process);
 }

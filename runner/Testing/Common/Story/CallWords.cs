@@ -5,9 +5,8 @@ using System.Linq;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
-using Confluent.Kafka;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing;
 
 /// <summary>Puts records, errors and times into the words of a story.</summary>
 internal static class CallWords
@@ -32,30 +31,10 @@ internal static class CallWords
         return text is ['{' or '[' or '"', ..] ? text : $"\"{text}\"";
     }
 
-    public static string Message<TKey, TValue>(
-        ScenarioRun run, string topic, Message<TKey, TValue>? typed, Message<byte[], byte[]> raw)
-    {
-        var known = SimulatedRegistry.Of(run).Known;
-        var value = Part(typed is null ? null : typed.Value, raw.Value, MessageComponentType.Value);
-        return raw.Key is null || typeof(TKey) == typeof(Ignore)
-            ? value
-            : $"{value} with key {Part(typed is null ? null : typed.Key, raw.Key, MessageComponentType.Key)}";
-
-        string Part(object? part, byte[]? bytes, MessageComponentType kind) =>
-            part is not (long or double) && known.TryDecode(bytes, new(kind, topic, raw.Headers)) is { } json
-                ? Short(json)
-                : Data(part, bytes);
-    }
-
     /// <summary>Makes one line of limited length.</summary>
     public static string Short(string text, int lengthMax = TextMax) =>
         string.Concat(text.EnumerateRunes().Take(lengthMax + 1).Select(
             (one, index) => index == lengthMax ? "..." : Rune.IsControl(one) ? " " : one.ToString()));
-
-    public static string Failure(Exception error) =>
-        error is KafkaException kafka ? Result(kafka.Error) : $"failed with {error.GetType().Name}";
-
-    public static string Result(Error error) => error.IsError ? $"failed with {error.Code}" : "";
 
     public static string Time(long ms) => Math.Abs(ms) < 1_000
         ? string.Create(CultureInfo.InvariantCulture, $"{ms} ms")

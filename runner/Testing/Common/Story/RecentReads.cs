@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Sim.Faults;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing;
 
 /// <summary>
 /// Guesses which record a call of a service is for. That is the last record read, unless the service reads
@@ -29,16 +29,19 @@ internal sealed class RecentReads
         (_aheadCount, _hasCaughtUp) = (_hasCaughtUp ? 1 : _aheadCount + 1, false);
     }
 
-    public ToldRecord? CauseOf(ServiceCall call)
+    /// <param name="kind">The kind of the call.</param>
+    /// <param name="text">The words of the call.</param>
+    /// <param name="place">The record that the call names, if any.</param>
+    public ToldRecord? CauseOf(ServiceCallKind kind, string text, string? place)
     {
         var newest = _records.FirstOrDefault().Record;
-        if (call.Kind is ServiceCallKind.Consume or ServiceCallKind.NextConsume)
+        if (kind is ServiceCallKind.Consume or ServiceCallKind.NextConsume)
         {
             return newest;
         }
-        _aheadCount = call.Kind == ServiceCallKind.HttpServe ? 0 : _aheadCount;
-        var words = _aheadCount > 1 ? WordsOf(call.Words) : [];
-        var cause = _records.Find(one => one.Record.Place == call.Place).Record
+        _aheadCount = kind == ServiceCallKind.HttpServe ? 0 : _aheadCount;
+        var words = _aheadCount > 1 ? WordsOf(text) : [];
+        var cause = _records.Find(one => one.Record.Place == place).Record
             ?? _records.Take(_aheadCount).OrderByDescending(one => words.Count(one.Words.Contains))
                 .FirstOrDefault().Record;
         _hasCaughtUp |= cause == newest;

@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Sim.Recording;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing;
 
 /// <summary>One thing that a service did or that happened to it, as a sentence.</summary>
 internal sealed class JournalEntry(Instant time, int node, EntryKind kind, string words)
@@ -40,7 +40,7 @@ internal sealed class JournalEntry(Instant time, int node, EntryKind kind, strin
     /// <summary>The place of the record that the call stored.</summary>
     public string? Written { get; set; }
 
-    /// <inheritdoc cref="DataAccess.Values"/>
+    /// <summary>The values of a call to a database, which may differ between repetitions.</summary>
     public string Values { get; set; } = "";
 
     /// <summary>For a hold, the calls of other connections that have used its data meanwhile.</summary>

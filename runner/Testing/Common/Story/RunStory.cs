@@ -1,9 +1,10 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Foundation;
 using Testbed.Sim.Recording;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing;
 
 /// <summary>
 /// Picks about ten lines of a run's journal: each fault and each end of a process, the work that it
@@ -15,18 +16,23 @@ internal sealed class RunStory
     private const int EndsMax = 2;
     private const int CallsMax = 4;     // in a row
 
+    private readonly IReadOnlyList<JournalEntry> _entries;
     private readonly List<JournalEntry> _all;
     private readonly Dictionary<JournalEntry, int> _ranks = [];    // lower ranks are told first
     private readonly List<string> _unread = [];
 
-    public RunStory(ScenarioRun run)
+    /// <param name="entries">The journal.</param>
+    /// <param name="followed">The places of the records that the failure names.</param>
+    /// <param name="end">The last line.</param>
+    public RunStory(IReadOnlyList<JournalEntry> entries, IEnumerable<string> followed, StoryEnd end)
     {
-        _all = [.. run.Journal.Entries.Where(static one => !one.IsIdlePoll)];
+        _entries = entries;
+        _all = [.. entries.Where(static one => !one.IsIdlePoll)];
         var turns = _all.Where(static one => one.Kind == EntryKind.Fault)
             .Concat(_all.Where(static one => one.Kind == EntryKind.End).TakeLast(EndsMax))
             .ToList();
         turns.ForEach(TellAround);
-        foreach (var place in run.Journal.Followed.Take(EndsMax))
+        foreach (var place in followed.Take(EndsMax))
         {
             var way = _all.FindAll(one => one.Cause?.Place == place);
             way.Take(CallsMax).Union(way.TakeLast(EndsMax)).ToList().ForEach(one => Rank([one], 0));
@@ -48,11 +54,11 @@ internal sealed class RunStory
             .Take(Math.Max(LinesMax, _ranks.Count(static one => one.Value == 0)))
             .Select(static one => one.Key)
             .ToHashSet();
-        var ending = run.World.Violation is null ? "the run ended" : "the test failed";
+        var ending = end.HasFailed ? "the test failed" : "the run ended";
         ending +=
             _unread.Count > 0 ? $"; no service had read {CallWords.List(_unread.Distinct())} again" : "";
-        ending += run.World.Violation?.Promise.Id == ScenarioPromises.TestPasses ? Missed(run.Journal) : "";
-        Lines = [.. _all.Where(told.Contains), new JournalEntry(run.World.Now, -1, EntryKind.End, ending)];
+        ending += end.Remark;
+        Lines = [.. _all.Where(told.Contains), new JournalEntry(end.Time, -1, EntryKind.End, ending)];
         Turn = turns.FirstOrDefault() ?? Lines[Math.Max(Lines.Count - 2, 0)];
     }
 
@@ -62,25 +68,12 @@ internal sealed class RunStory
     public JournalEntry Turn { get; }
 
     /// <summary>Returns the whole journal, with the lines of the story marked.</summary>
-    public static ToldRun Tell(ScenarioRun run)
+    public ToldRun Tell(SortedDictionary<int, string> names)
     {
-        var story = new RunStory(run);
-        var names = run.World.Nodes.Select(static node => node.Id.Value)
-            .ToDictionary(static id => id, run.Journal.NameOf);
-        var lines = run.Journal.Entries.Append(story.Lines[^1])
-            .Select(entry => entry.Line with { IsInStory = story.Lines.Contains(entry) });
-        return new ToldRun(new(names), [.. lines], story.Turn.Number);
+        var lines = _entries.Append(Lines[^1])
+            .Select(entry => entry.Line with { IsInStory = Lines.Contains(entry) });
+        return new ToldRun(names, [.. lines], Turn.Number);
     }
-
-    /// <summary>Tells of the inputs that have reached no service.</summary>
-    private static string Missed(RunJournal journal) => journal.UnreadInputs.ToList() switch
-    {
-        _ when journal.UnstoredCount > 0 =>
-            $"; {CallWords.Count(journal.UnstoredCount, "input")} had not been "
-            + "stored yet, for which RunUntilQuiet waits",
-        [] => "",
-        var places => $"; no service had read {CallWords.Some(places, CallsMax)}",
-    };
 
     private static bool IsWork(JournalEntry entry) => entry.Kind is EntryKind.Read or EntryKind.Call;
 
@@ -175,3 +168,9 @@ internal sealed class RunStory
         }
     }
 }
+
+/// <summary>How a run has ended.</summary>
+/// <param name="Time">When it has ended.</param>
+/// <param name="HasFailed">Whether the test has failed.</param>
+/// <param name="Remark">Further words for the last line of the story.</param>
+internal readonly record struct StoryEnd(Instant Time, bool HasFailed, string Remark = "");

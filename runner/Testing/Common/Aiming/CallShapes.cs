@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing;
 
 /// <summary>
 /// Tells the calls of one target apart by their data without its numbers. A rare kind of record thus shows
@@ -17,7 +17,7 @@ internal sealed class CallShapes
     public IEnumerable<CallTrait> Traits => _traits.Values;
 
     /// <summary>Returns null once the target has too many shapes.</summary>
-    public CallTrait? Find(ServiceCall call)
+    public CallTrait? Find(string text)
     {
         if (_traits.Count > ShapesMax)
         {
@@ -26,8 +26,7 @@ internal sealed class CallShapes
         }
 
         // Binary data is shown in hexadecimal, whose letters are digits too.
-        var words = $"{call.Words} {call.Cause?.Content}".Split(' ')
-            .Where(static one => one is not ['0', 'x', ..]);
+        var words = text.Split(' ').Where(static one => one is not ['0', 'x', ..]);
         var shape = string.Concat(words.SelectMany(static word => word.Where(char.IsLetter)));
         return _traits[shape] =
             _traits.GetValueOrDefault(shape) ?? new CallTrait(Weight, new TraitFrequency());

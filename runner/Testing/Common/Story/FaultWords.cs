@@ -2,16 +2,17 @@ using System;
 using System.Linq;
 using Testbed.Sim.Faults;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing;
 
 /// <summary>Describes faults in plain sentences.</summary>
 internal static class FaultWords
 {
     /// <param name="fault">An aimed fault.</param>
-    /// <param name="hit">Its call.</param>
-    public static string Of(AtCall fault, ServiceCall hit)
+    /// <param name="name">The service that has made the call.</param>
+    /// <param name="call">The words of the call.</param>
+    /// <param name="server">The server that the call is for, if the fault hits one.</param>
+    public static string Of(AtCall fault, string name, string call, string? server)
     {
-        var (name, call, server) = (hit.Host.Name, hit.Words, hit.Server?.Name);
         var (time, side) = (Time(fault.ForMs), fault.IsAfter ? "just after" : "just before");
         side = fault is { Call: ServiceCallKind.HttpServe, IsAfter: true }
             ? "before its response left, after"

@@ -1,8 +1,7 @@
 using System;
-using Testbed.Foundation;
 using Testbed.Sim.Faults;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing;
 
 /// <summary>A property that calls can share, such as their topic or a branch that led to them.</summary>
 /// <param name="weight">How much a trait of this kind says about the code around a call, up to 1.</param>
@@ -12,14 +11,14 @@ internal sealed class CallTrait(double weight, TraitFrequency frequency)
     private const int SideCount = 4;
     private const double DisturbedShare = 0.25;    // a trait seen only after faults is mostly their echo
 
-    private readonly int[] _tries = new int[CallPoint.Effects.Count * SideCount];
+    private readonly int[] _tries = new int[Enum.GetValues<CallEffect>().Length * SideCount];
 
     public double Weight { get; set; } = weight;
 
     public TraitFrequency Frequency => frequency;
 
-    /// <summary>The call with this trait that came after the fewest faults.</summary>
-    public CallSighting? Example { get; set; }
+    /// <summary>The average number of calls with this trait in a run, but at least 1.</summary>
+    public double CallsPerRun(int runCount) => Math.Max((double)frequency.Count / runCount, 1);
 
     public void OnTried(CallSide side, CallEffect effect) => _tries[IndexOf(side, effect)]++;
 
@@ -29,7 +28,7 @@ internal sealed class CallTrait(double weight, TraitFrequency frequency)
     /// </summary>
     public double InterestOf(CallSide side, CallEffect effect, double wearPerTry, int runCount)
     {
-        var perRun = Math.Max((double)frequency.Count / runCount, 1);
+        var perRun = CallsPerRun(runCount);
         var wear = 1 + (wearPerTry * _tries[IndexOf(side, effect)]);
         return Weight * (frequency.IsUndisturbed ? 1 : DisturbedShare)
             / (wear * wear * perRun * Math.Sqrt(Math.Sqrt(perRun)));
@@ -48,25 +47,6 @@ internal sealed class TraitFrequency
 
     public void Add(bool isUndisturbed) =>
         (Count, IsUndisturbed) = (Count + 1, IsUndisturbed || isUndisturbed);
-}
-
-/// <summary>One call of a run, and how to reach it again.</summary>
-/// <param name="Point">The call.</param>
-/// <param name="Previous">The call before it in the same process, if any.</param>
-/// <param name="Way">The run, with the aimed faults that came before the call.</param>
-/// <param name="Faults">The number of all faults before the call.</param>
-/// <param name="Traits">The traits of the call.</param>
-/// <param name="Branches">The rarest branch before this call, and before each of the last calls.</param>
-internal sealed record CallSighting(
-    CallPoint Point, CallPoint? Previous, ScenarioCase Way, long Faults, CallTrait[] Traits, int?[] Branches)
-{
-    /// <summary>Draws a fault, and counts it as tried.</summary>
-    public AtCall Try(CallSide side, CallEffect effect, Prng random)
-    {
-        Array.ForEach(Traits, trait => trait.OnTried(side, effect));
-        return (side is CallSide.Before or CallSide.After ? Point : Previous!)
-            .Draw(effect, side is CallSide.After or CallSide.AfterPrevious, random);
-    }
 }
 
 /// <summary>The place of a fault, seen from an interesting call.</summary>
