@@ -16,6 +16,7 @@ public static class Program
             // A read from a child's pipe blocks a pool thread here, and each node or worker has two pipes.
             ThreadPool.SetMinThreads(NodePipesMax + (3 * Environment.ProcessorCount), 1);
         }
+        ImageScripts.BecomeShell(args);
         var script = KafkaNames.OfThisProcess();
         args = script is null ? args : KafkaNames.Expand(script, args);
         BundledAssemblies.LoadSoon(isNode: args is ["start", ..]);

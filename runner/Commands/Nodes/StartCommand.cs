@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
+using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -21,6 +22,8 @@ internal sealed class StartCommand
     private readonly NodeLog _log;
     private readonly SystemdNotice? _systemd = SystemdNotice.Find();
     private readonly bool _isWhileInput;
+    private readonly int? _faultPort;
+    private readonly bool _hasKafkaLines;
 
     private StartCommand(StartFlags flags, Output output, ParseResult parsed, NodeLog log)
     {
@@ -28,6 +31,8 @@ internal sealed class StartCommand
         _settings = flags.Settings(parsed);
         _log = log;
         _isWhileInput = parsed.GetValue(flags.IsWhileInput);
+        _faultPort = parsed.GetValue(flags.FaultPort);
+        _hasKafkaLines = parsed.GetValue(flags.HasKafkaLines);
     }
 
     public static Command Build(Output output, CommandRunner run)
@@ -43,6 +48,8 @@ internal sealed class StartCommand
             Description = "Checks the settings, and runs the node in the background until testbed stop.",
         };
         command.Add(daemon);
+        command.Add(flags.FaultPort);
+        command.Add(flags.HasKafkaLines);
         command.SetAction(async (parsed, stop) =>
         {
             if (parsed.GetValue(daemon))
@@ -70,7 +77,12 @@ internal sealed class StartCommand
             var exitCode = _settings.FormatFlags.Count > 0 && settings.AllDirectories.All(FormatCommand.IsNew)
                 ? await run(["format", .. _settings.FormatFlags], _output, stop)
                 : ExitCode.Ok;
-            return exitCode == ExitCode.Ok ? await Serve(settings, stop) : exitCode;
+            if (exitCode != ExitCode.Ok)
+            {
+                return exitCode;
+            }
+            using var faults = _faultPort is { } port ? new FaultGateway(settings, port) : null;
+            return await Serve(settings, faults is null ? settings : Hidden(faults, given), faults, stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -84,15 +96,24 @@ internal sealed class StartCommand
         }
     }
 
-    private async Task<int> Serve(NodeSettings settings, CancellationToken stop)
+    /// <summary>The first reading of the settings has already logged their warnings.</summary>
+    private static NodeSettings Hidden(FaultGateway faults, IReadOnlyList<KeyValuePair<string, string>> given)
+    {
+        using var silent = new NodeLog(TextWriter.Null);
+        return NodeServer.ReadSettings(faults.Hide(given), silent, notice: null);
+    }
+
+    private async Task<int> Serve(
+        NodeSettings settings, NodeSettings effective, FaultGateway? faults, CancellationToken stop)
     {
         _output.OpenError();
         var options = new NodeServerOptions { UsesOtelVariables = true, Program = new HostProgram() };
-        await using var server = await NodeServer.Launch(settings, _log, options, stop);
+        await using var server = await NodeServer.Launch(effective, _log, options, stop);
+        var ports = faults?.Open(server.Ports) ?? server.Ports;
         server.ReportReadiness(_systemd, stop);
         // Print on another thread, because the write blocks if standard output is a full pipe. A signal
         // must still stop the node in that case.
-        _ = Task.Run(() => Announce(settings, server), CancellationToken.None);
+        _ = Task.Run(() => Announce(settings, server, ports, faults), CancellationToken.None);
         var stopping = Task.Delay(Timeout.Infinite, stop);
         if (await Task.WhenAny(server.Failure, stopping) == stopping)
         {
@@ -109,17 +130,22 @@ internal sealed class StartCommand
         return ExitCode.Ok;
     }
 
-    private void Announce(NodeSettings settings, NodeServer node)
+    private void Announce(
+        NodeSettings settings, NodeServer node, IReadOnlyList<int> ports, FaultGateway? faults)
     {
         var data = $"data in {string.Join(", ", DirectoryPreflight.DirectoriesOf(settings))}";
         var lines = settings.Listeners.Select((listener, index) =>
             $"broker {settings.NodeId} of cluster {node.ClusterId} serves "
-            + $"{listener with { Address = listener.Address with { Port = node.Ports[index] } }}, {data}");
+            + $"{listener with { Address = listener.Address with { Port = ports[index] } }}, {data}");
         var serving = settings.IsBroker
             ? string.Join('\n', lines)
             : $"controller {settings.NodeId} of cluster {node.ClusterId} serves "
                 + $"{string.Join(", ", settings.ControllerListeners)}, {data}";
-        _output.Announce(node.Announcement is { } http ? $"{serving}\n{http}" : serving);
+        string?[] all =
+        [
+            serving, node.Announcement, faults?.Announcement, _hasKafkaLines ? ImageScripts.ReadyLine : null,
+        ];
+        _output.Announce(string.Join('\n', all.OfType<string>()));
     }
 }
 

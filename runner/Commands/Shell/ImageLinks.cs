@@ -9,12 +9,13 @@ using System.Text.Json.Nodes;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Adds a layer with the links of <see cref="KafkaNames"/> to an OCI archive. The SDK that builds the image
-/// writes no links, and nothing outside the working directory.
+/// Adds a layer with the links of <see cref="KafkaNames"/> and the <see cref="ImageScripts"/> to an OCI
+/// archive. The SDK that builds the image writes no links, and nothing outside the working directory.
 /// </summary>
 internal sealed class ImageLinks(string folder)
 {
     private const UnixFileMode OpenFolder = (UnixFileMode)0b111_101_101;
+    private const int ImageUser = 1654;
 
     /// <summary>Returns the path of the program inside the image.</summary>
     public static string AddTo(string archive, string directory)
@@ -68,10 +69,28 @@ internal sealed class ImageLinks(string folder)
         using var bytes = new MemoryStream();
         using (var tar = new TarWriter(bytes))
         {
-            var parts = directory.Split('/');
-            foreach (var path in parts.Select((_, last) => string.Join('/', parts[..(last + 1)])))
+            var scripts = ImageScripts.Of(program);
+            var folders = scripts.Keys.Select(static it => it.Split('/')[..^1]).Prepend(directory.Split('/'))
+                .SelectMany(static parts => parts.Select((_, last) => string.Join('/', parts[..(last + 1)])));
+            foreach (var path in folders.Distinct())
             {
-                tar.WriteEntry(new UstarTarEntry(TarEntryType.Directory, path) { Mode = OpenFolder });
+                tar.WriteEntry(
+                    new UstarTarEntry(TarEntryType.Directory, path)
+                    {
+                        Mode = OpenFolder,
+                        Uid = OwnerOf(path),
+                    });
+            }
+            foreach (var (path, text) in scripts)
+            {
+                using var content = new MemoryStream(Encoding.UTF8.GetBytes(text));
+                tar.WriteEntry(
+                    new UstarTarEntry(TarEntryType.RegularFile, path)
+                    {
+                        Mode = OpenFolder,
+                        Uid = OwnerOf(path),
+                        DataStream = content,
+                    });
             }
             foreach (var path in KafkaNames.Files.Select(name => $"{directory}/{name}"))
             {
@@ -80,6 +99,9 @@ internal sealed class ImageLinks(string folder)
         }
         return bytes.ToArray();
     }
+
+    private static int OwnerOf(string path) =>
+        path.StartsWith(ImageScripts.WritableFolder, StringComparison.Ordinal) ? ImageUser : 0;
 
     private JsonNode Load(JsonNode? descriptor) => JsonNode.Parse(File.ReadAllText(
         PathOf(descriptor ?? throw new InvalidDataException("it must have one architecture"))))!;

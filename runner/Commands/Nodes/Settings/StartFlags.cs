@@ -29,6 +29,18 @@ internal sealed class StartFlags
 
     public Option<bool> IsWhileInput { get; } = new(WhileInput) { Hidden = true };
 
+    public Option<int?> FaultPort { get; } = new("--fault-port")
+    {
+        Description = "For tests: takes rules over HTTP at this port, which make requests of clients fail.",
+        HelpName = "port",
+        CustomParser = NumberFlag.Between(0, 65_535),
+    };
+
+    /// <summary>
+    /// The start scripts of the image pass this, so that Testcontainers sees when the node is ready.
+    /// </summary>
+    public Option<bool> HasKafkaLines { get; } = new(ImageScripts.ReadyFlag) { Hidden = true };
+
     /// <summary>
     /// Returns the node's settings. A child of `testbed cluster` gets all settings as flags and ignores the
     /// environment.
@@ -43,6 +55,7 @@ internal sealed class StartFlags
     [
         .. parsed.GetValue(Config) is { } file ? new[] { Config.Name, file } : [],
         .. parsed.GetValue(Overrides)!.SelectMany(setting => new[] { Overrides.Name, setting }),
+        .. parsed.GetValue(FaultPort) is { } port ? new[] { FaultPort.Name, $"{port}" } : [],
     ];
 
     public void AddTo(Command command)
