@@ -8,6 +8,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Runner.Commands;
 using Testbed.Runner.Migration;
+using Testbed.Runner.Trials;
 using Testbed.Runner.Verifying;
 
 namespace Testbed.Runner;
@@ -33,6 +34,7 @@ public static class CommandLine
           testbed transactions list
           testbed health
           testbed log verify data
+          testbed test --input orders=orders.jsonl -- python billing.py --brokers {bootstrap}
           testbed sim run --seed 1..100
 
         Flags have Kafka's names where Kafka has them. Data go to standard output, everything else to standard
@@ -173,6 +175,7 @@ public static class CommandLine
             LogCommand.Build(output),
             SimCommand.Build(output),
             ExploreCommand.Build(output),
+            TestCommand.Build(output),
             VerifyCommand.Build(output),
             MigrateCommand.Build(output),
             CompletionsCommand.Build(output),

@@ -46,7 +46,7 @@ internal sealed class SchemaFileFlags
         ParseResult parsed, Stream input, SchemaFetcher fetcher, string? referrer)
     {
         var path = parsed.GetRequiredValue(_file);
-        var text = ReadText(path, input);
+        var text = ReadText(_file.Name, path, input);
         if (string.IsNullOrWhiteSpace(text))
         {
             throw new InvalidSchemaException($"--file {path} is empty");
@@ -71,7 +71,13 @@ internal sealed class SchemaFileFlags
         return new(type, text, imports, parsed.GetValue(_normalize));
     }
 
-    private static string ReadText(string path, Stream input)
+    /// <summary>Reads a schema without references, whose format follows from its name or content.</summary>
+    public static SchemaFile Read(string flag, string path, Stream input) =>
+        ReadText(flag, path, input) is var text && string.IsNullOrWhiteSpace(text)
+            ? throw new InvalidSchemaException($"{flag} {path} is empty")
+            : new(Detect(path, text), text, [], Normalizes: false);
+
+    private static string ReadText(string flag, string path, Stream input)
     {
         try
         {
@@ -87,7 +93,7 @@ internal sealed class SchemaFileFlags
         catch (Exception error) when (PathCheck.IsAccessError(error) || error is ArgumentException)
         {
             var reason = Directory.Exists(path) ? "it is a folder" : error.Message;
-            throw new CommandException($"cannot read --file {path}: {reason}", ExitCode.Usage);
+            throw new CommandException($"cannot read {flag} {path}: {reason}", ExitCode.Usage);
         }
     }
 

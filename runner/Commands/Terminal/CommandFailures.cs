@@ -15,6 +15,8 @@ internal sealed class CommandFailures(string command, TextWriter error)
 {
     private const string Hint = "This is a bug in testbed: please report it with the command line.";
 
+    public static string OfBug(Exception failure) => $"broke: {Words(failure)}. {Hint}";
+
     public async Task<int> Catch(Func<Task<int>> work)
     {
         try
@@ -40,7 +42,7 @@ internal sealed class CommandFailures(string command, TextWriter error)
         }
         catch (Exception failure)
         {
-            return Fail($"broke: {Words(failure)}. {Hint}");
+            return Fail(OfBug(failure));
         }
     }
 

@@ -6,7 +6,9 @@ using Confluent.Kafka;
 using Streamiz.Kafka.Net;
 using Streamiz.Kafka.Net.SerDes;
 
-IStreamJob? job = args switch
+// With --unguarded, the job sets only EXACTLY_ONCE, and then loses and repeats results.
+var isGuarded = args is not [_, "--unguarded"];
+IStreamJob? job = (isGuarded ? args : args[..1]) switch
 {
     ["word-count"] => new WordCount(),
     ["attribution"] => new Attribution(),
@@ -14,7 +16,7 @@ IStreamJob? job = args switch
 };
 if (job is null)
 {
-    await Console.Error.WriteLineAsync("Usage: Analytics word-count|attribution");
+    await Console.Error.WriteLineAsync("Usage: Analytics word-count|attribution [--unguarded]");
     return 2;
 }
 
@@ -27,18 +29,20 @@ var config = new StreamConfig<StringSerDes, StringSerDes>
     ReplicationFactor = -1,
     StateDir = "state",
     PollMs = 1_000,
-
+};
+if (isGuarded)
+{
     // Streamiz keeps the records of a batch across a rebalance, and then reads them again.
-    MaxPollRecords = 1,
+    config.MaxPollRecords = 1;
 
     // After an error, Streamiz's orderly shutdown would commit the output of a half-processed record.
-    InnerExceptionHandler = error =>
+    config.InnerExceptionHandler = error =>
     {
         Console.Error.WriteLine(error);
         Environment.Exit(1);
         return ExceptionHandlerResponse.FAIL;
-    },
-};
+    };
+}
 var builder = new StreamBuilder();
 job.Define(builder);
 
@@ -48,7 +52,9 @@ using var termination = PosixSignalRegistration.Create(PosixSignal.SIGTERM, sign
     signal.Cancel = true;
     ended.TrySetResult();
 });
-using var stream = new KafkaStream(builder.Build(), config, new FullRestoreSupplier(config));
+using var stream = isGuarded
+    ? new KafkaStream(builder.Build(), config, new FullRestoreSupplier(config))
+    : new KafkaStream(builder.Build(), config);
 stream.StateChanged += (_, state) =>
 {
     if (state.Equals(KafkaStream.State.ERROR))

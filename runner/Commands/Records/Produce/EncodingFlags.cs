@@ -23,6 +23,8 @@ internal sealed class EncodingFlags(string part)
         Description = $"Puts the schema's guid into a header, instead of its id before the {part}.",
     };
 
+    public string Part => part;
+
     public Option<string?> Subject { get; } = RegistryFlags.Subject(
         $"--{part}-subject", $"Reads each {part} as JSON, and encodes it with the schema of this subject.");
 
@@ -34,9 +36,9 @@ internal sealed class EncodingFlags(string part)
     }
 
     /// <summary>Returns null without a subject.</summary>
-    public async Task<PartEncoding?> Encoder(ParseResult parsed, SchemaCodec codec)
+    public async Task<PartEncoding?> Encoder(ParseResult parsed, string? subject, SchemaCodec codec)
     {
-        if (parsed.GetValue(Subject) is not { } subject)
+        if (subject is null)
         {
             return null;
         }

@@ -14,7 +14,7 @@ namespace Testbed.Runner.Commands;
 internal sealed class ProduceCommand
 {
     private readonly Output _output;
-    private readonly bool _isJson;
+    private readonly LineReader _reader;
     private readonly ClusterTarget _target;
     private readonly ProducerOptions _options;
     private readonly string _topic;
@@ -24,11 +24,11 @@ internal sealed class ProduceCommand
     private ProduceCommand(ProduceFlags flags, Output output, ParseResult parsed)
     {
         _output = output;
-        _isJson = parsed.GetValue(flags.Json) || flags.Encodes(parsed);
-        _target = flags.Settings.Target(flags.Client, parsed, usesRegistry: flags.Encodes(parsed));
-        _format = flags.Format(parsed);
-        _options = flags.Producer(parsed, _target);
         _topic = parsed.GetRequiredValue(flags.Topic);
+        _reader = flags.Lines.Open(parsed, _topic, output.In);
+        _target = flags.Settings.Target(flags.Client, parsed, flags.Lines.Encodes(parsed, _topic));
+        _format = flags.Lines.Format(parsed, _topic);
+        _options = flags.Producer(parsed, _target);
         _isSync = parsed.GetValue(flags.Sync);
     }
 
@@ -43,9 +43,10 @@ internal sealed class ProduceCommand
         command.SetAction(async (parsed, cancel) =>
         {
             var produce = new ProduceCommand(flags, output, parsed);
-            if (flags.Encodes(parsed))
+            if (flags.Lines.Encodes(parsed, produce._topic))
             {
-                produce._format = await flags.WithSchemas(produce._format, parsed, produce._target, cancel);
+                produce._format = await flags.Lines.WithSchemas(
+                    produce._format, parsed, produce._topic, produce._target, cancel);
             }
             return await produce.Run(cancel);
         });
@@ -82,13 +83,11 @@ internal sealed class ProduceCommand
     /// </summary>
     private async Task<bool> SendAll(RecordSender sender, CancellationToken cancel)
     {
-        var input = new Utf8Stream(_output.In) { NeedsMark = !_isJson };
-        var reader = new LineReader(input, ProduceLimits.RecordBytesMax);
         var cancelled = Task.Delay(Timeout.Infinite, cancel);
         while (!cancel.IsCancellationRequested)
         {
-            var first = reader.Count + 1;
-            var reading = Task.Run(reader.Read, CancellationToken.None);
+            var first = _reader.Count + 1;
+            var reading = Task.Run(_reader.Read, CancellationToken.None);
             if (await Task.WhenAny(reading, cancelled) != reading)
             {
                 await Task.WhenAny(reading, Task.Delay(ProduceLimits.LastReadMs, CancellationToken.None));

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
 using System.IO.Compression;
@@ -20,20 +21,24 @@ internal static class RunPage
     [
         "search.js", "recording.js", "filter.js", "replicas.js", "notable.js", "palette.js", "layout.js",
         "lanes.js", "messages.js", "partitions.js", "timeline.js", "overview.js", "sidebar.js", "details.js",
-        "story.js", "input.js", "page.js",
+        "story.js", "records.js", "input.js", "page.js",
     ];
 
-    public static string Write(ShownRun run, RunRecording recording)
+    public static string Write(ShownRun run, RunRecording recording) =>
+        Write(new PageHeader(run.Summary, run.Replay), recording, (run.Run as ITellingRun)?.Tell());
+
+    /// <summary>Writes the page of a run that has no plan.</summary>
+    public static string Write(PageHeader run, RunRecording recording, ToldRun? story)
     {
         var script = string.Join('\n', Scripts.Select(Part));
         return Part("page.html")
             .Replace("/* style */", Part("page.css"), StringComparison.Ordinal)
             .Replace("/* script */", script, StringComparison.Ordinal)
-            .Replace("<!-- recording -->", Pack(run, recording), StringComparison.Ordinal);
+            .Replace("<!-- recording -->", Pack(run, recording, story), StringComparison.Ordinal);
     }
 
     /// <summary>The recording as JSON, compressed by gzip, in Base64.</summary>
-    private static string Pack(ShownRun run, RunRecording recording)
+    private static string Pack(PageHeader run, RunRecording recording, ToldRun? story)
     {
         using var packed = new MemoryStream();
         using (var zip = new GZipStream(packed, CompressionLevel.Optimal, leaveOpen: true))
@@ -42,16 +47,16 @@ internal static class RunPage
             json.WriteStartObject();
             WriteRun(json, run, recording);
             new RecordingWriter(json, recording).WriteMembers();
-            if (run.Run is ITellingRun teller)
+            if (story is not null)
             {
-                WriteStory(json, teller.Tell());
+                WriteStory(json, story);
             }
             json.WriteEndObject();
         }
         return Convert.ToBase64String(packed.GetBuffer(), 0, (int)packed.Length);
     }
 
-    private static void WriteRun(Utf8JsonWriter json, ShownRun run, RunRecording recording)
+    private static void WriteRun(Utf8JsonWriter json, PageHeader run, RunRecording recording)
     {
         var report = recording.Report;
         json.WriteString("seed", report.Seed.ToString(CultureInfo.InvariantCulture));
@@ -59,6 +64,15 @@ internal static class RunPage
         json.WriteNumber("steps", report.Events);
         json.WriteString("version", ProgramVersion.Text);
         json.WriteString("replay", run.Replay);
+        json.WriteBoolean("hasSeed", run.HasSeed);
+        json.WriteObjects("records", run.Records, it =>
+        {
+            json.WriteString("partition", it.Partition);
+            json.WriteString("place", it.Place);
+            json.WriteString("label", it.Label);
+            json.WriteString("text", it.Text);
+            json.WriteBoolean("isBlamed", it.IsBlamed);
+        });
         json.WriteStartArray("summary");
         foreach (var (label, value) in run.Summary)
         {
@@ -105,3 +119,22 @@ internal static class RunPage
         return reader.ReadToEnd();
     }
 }
+
+/// <summary>The facts above a timeline.</summary>
+/// <param name="Summary">Labels and their values.</param>
+/// <param name="Replay">The command that repeats the run.</param>
+/// <param name="HasSeed">False for a run that no seed describes.</param>
+internal sealed record PageHeader(
+    IReadOnlyList<KeyValuePair<string, string>> Summary, string Replay, bool HasSeed = true)
+{
+    /// <summary>The records for a panel above the timeline; empty for no panel.</summary>
+    public IReadOnlyList<PageRecord> Records { get; init; } = [];
+}
+
+/// <summary>A record on a page.</summary>
+/// <param name="Partition">The name of its row.</param>
+/// <param name="Place">Identifies the record in the story.</param>
+/// <param name="Label">Its offset, or a word such as "missing".</param>
+/// <param name="Text">Its content.</param>
+/// <param name="IsBlamed">Whether the failure is about this record.</param>
+internal sealed record PageRecord(string Partition, string Place, string Label, string Text, bool IsBlamed);

@@ -133,9 +133,10 @@ function fillHeader({ recording }) {
         ? violation.words : `${seconds(recording.end, 1)} seconds without a violation`;
     const commit = run.version.split('+')[1]?.slice(0, 10) ?? run.version;
     const facts = [
-        ['seed', run.seed], ...(violation ? [['at', `${seconds(violation.ticks)} s`], ['by', by]] : []),
+        ...(run.hasSeed ? [['seed', run.seed]] : []),
+        ...(violation ? [['at', `${seconds(violation.ticks)} s`], ['by', by]] : []),
         ...(violation ? [[run.story ? 'verdict' : 'promise', violation.promise]] : []),
-        ['commit', commit], ['trace hash', run.hash], ...run.summary,
+        ['commit', commit], ...(run.hasSeed ? [['trace hash', run.hash]] : []), ...run.summary,
     ];
     document.getElementById('facts').replaceChildren(...facts.map(([name, value]) =>
         element('span', {}, `${name} `, element('b', {}, value))));
@@ -143,7 +144,7 @@ function fillHeader({ recording }) {
     const example = recording.partitions.find(name => !name.startsWith('__')) ?? '';
     document.getElementById('search').placeholder = `Filter by text: appended  ${example}  end=120`;
     document.getElementById('to-violation').hidden = !violation;
-    document.title = `${violation ? broken : 'Run'}, seed ${run.seed}`;
+    document.title = `${violation ? broken : 'Run'}${run.hasSeed ? `, seed ${run.seed}` : ''}`;
 }
 
 function connectControls(app) {
@@ -192,6 +193,9 @@ async function start() {
     const app = new App(recording);
     window.app = app;
     fillSidebar(app, document.getElementById('filters'));
+    if (recording.run.records.length > 0) {
+        fillRecords(app, document.getElementById('records'));
+    }
     connectControls(app);
     listen(app, app.timeline);
     app.show(...app.window);

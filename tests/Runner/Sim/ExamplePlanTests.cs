@@ -7,8 +7,8 @@ using Xunit;
 
 namespace Testbed.Tests.Runner.Sim;
 
-/// <summary>Runs the commands that the README shows for a failing plan.</summary>
-public sealed class ReadmeTests
+/// <summary>Runs the commands that docs/plans.md shows for a failing plan.</summary>
+public sealed class ExamplePlanTests
 {
     private const string Example = "plan.json";
     private const string Small = "small.json";
@@ -17,11 +17,11 @@ public sealed class ReadmeTests
     public async Task The_failing_plan_fails_and_can_be_replayed_shrunk_and_shown()
     {
         using var folder = new TemporaryFolder();
-        var readme = await File.ReadAllLinesAsync(Path.Combine(RepositoryFolder.Root, "README.md"));
-        var plan = readme.SkipWhile(static line => !line.StartsWith($"cat > {Example}")).Skip(1)
+        var page = await File.ReadAllLinesAsync(Path.Combine(RepositoryFolder.Root, "docs/plans.md"));
+        var plan = page.SkipWhile(static line => !line.StartsWith($"cat > {Example}")).Skip(1)
             .TakeWhile(static line => line != "END");
         await File.WriteAllLinesAsync(folder.PathOf(Example), plan);
-        var commands = readme
+        var commands = page.SkipWhile(static line => line != "END").TakeWhile(static line => line != "```")
             .Where(static line => line.StartsWith("testbed sim ") && line.Contains(".json"))
             .Select(static line => line["testbed ".Length..].Split('#')[0].Trim()).ToList();
         var verbs = commands.Select(static line => line.Split(' ')[1]);

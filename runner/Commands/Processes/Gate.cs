@@ -5,10 +5,10 @@ using System.Threading.Tasks;
 using Testbed.Foundation;
 using Testbed.Net;
 
-namespace Testbed.Runner.Verifying;
+namespace Testbed.Runner;
 
 /// <summary>
-/// Listens at a node's advertised address, so that no connection reaches the node directly.
+/// Listens in place of a node or a server, so that no connection reaches it directly.
 /// </summary>
 internal sealed class Gate : IDisposable
 {
@@ -22,6 +22,8 @@ internal sealed class Gate : IDisposable
         _listener.Start();
         _ = Accept(onAccepted);
     }
+
+    public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
     public void Dispose() => _listener.Dispose();
 

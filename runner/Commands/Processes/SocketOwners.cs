@@ -4,7 +4,7 @@ using System.Linq;
 using System.Net;
 using System.Net.Sockets;
 
-namespace Testbed.Runner.Verifying;
+namespace Testbed.Runner;
 
 /// <summary>
 /// Finds the process at the other end of a loopback connection, in Linux's /proc. Neither Kafka nor Testbed
@@ -13,6 +13,7 @@ namespace Testbed.Runner.Verifying;
 internal static class SocketOwners
 {
     private const int InodeColumn = 9;
+    private const int SessionColumn = 4;
 
     private static readonly string[] Tables = ["/proc/net/tcp", "/proc/net/tcp6"];
 
@@ -30,14 +31,17 @@ internal static class SocketOwners
             .FirstOrDefault();
     }
 
-    /// <summary>Whether the process has the socket. A start script's children count too.</summary>
-    public static bool Has(string process, string socket)
+    /// <summary>Whether a process has the socket. The other processes of its session count too.</summary>
+    public static bool Has(string process, string socket) => HasItself(process, socket)
+        || Directory.EnumerateDirectories("/proc").Select(static it => Path.GetFileName(it))
+            .Any(it => char.IsDigit(it[0]) && SessionOf(it) == process && HasItself(it, socket));
+
+    private static bool HasItself(string process, string socket)
     {
         try
         {
             var newestFirst = Directory.GetFileSystemEntries($"/proc/{process}/fd").Reverse();
-            return newestFirst.Any(it => Target(it) == socket)
-                || Children(process).Any(child => Has(child, socket));
+            return newestFirst.Any(it => Target(it) == socket);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -47,10 +51,19 @@ internal static class SocketOwners
 
     private static string? Target(string link) => new FileInfo(link).LinkTarget;
 
-    private static string[] Children(string process) =>
-        $"/proc/{process}/task/{process}/children" is var path && File.Exists(path)
-            ? File.ReadAllText(path).Split(' ', StringSplitOptions.RemoveEmptyEntries)
-            : [];
+    /// <summary>Returns null if the process has ended. Its name in parentheses may contain spaces.</summary>
+    private static string? SessionOf(string process)
+    {
+        try
+        {
+            var line = File.ReadAllText($"/proc/{process}/stat");
+            return line[(line.LastIndexOf(')') + 1)..].Split(' ').ElementAtOrDefault(SessionColumn);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
 
     private static string Hex(EndPoint? end) => end is IPEndPoint ip
         ? $"{BitConverter.ToUInt32(ip.Address.GetAddressBytes()):X8}:{ip.Port:X4}"

@@ -1,0 +1,84 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text;
+using Testbed.Testing;
+
+namespace Testbed.Runner.Trials;
+
+/// <summary>Tells a failure as text, and saves its page and the service's output.</summary>
+internal sealed class FailureStory
+{
+    private readonly TestFailure _failure;
+    private readonly TestOptions _options;
+    private readonly TrialJournal _journal;
+    private readonly RunStory _story;
+
+    /// <param name="failure">The failure.</param>
+    /// <param name="options">The test.</param>
+    /// <param name="replay">The command that repeats the failure.</param>
+    public FailureStory(TestFailure failure, TestOptions options, string replay)
+    {
+        (_failure, _options, Replay, _journal) = (failure, options, replay, new TrialJournal(failure.Run));
+        var followed =
+            new[] { failure.Baseline.Journal.CauseOf(Finding.Expected), _journal.CauseOf(Finding.Actual) };
+        _story = new RunStory(
+            _journal.Entries, followed.OfType<string>().Distinct(), new(failure.Run.End, HasFailed: true));
+    }
+
+    public TrialFinding Finding => _failure.Run.Finding!;
+
+    public string Replay { get; }
+
+    public IEnumerable<string> Lines => _story.Lines.Select(static it => $"{it}");
+
+    /// <summary>The path of the saved page; null if it could not be saved.</summary>
+    public string? Page { get; private set; }
+
+    public string Text
+    {
+        get
+        {
+            var text = new StringBuilder($"{Finding.Words}\n\n{Headline}\n");
+            text.AppendSection("What happened", Lines);
+            text.AppendSection("Last log lines", _failure.Run.LastLogLines);
+            text.AppendSection("Repeat it", [Replay]);
+            text.AppendSection("See its timeline", Page is null ? [] : [Page]);
+            return text.ToString().TrimEnd();
+        }
+    }
+
+    private string Headline
+    {
+        get
+        {
+            var (run, repetitions) = (_failure.Run, CallWords.Count(_failure.RepetitionCount, "repetition"));
+            var size = $"{CallWords.Count(run.Events.Count(static it => it.Input is not null), "input")} and "
+                + CallWords.Count(run.Faults.Count(), "fault");
+            var found = _failure.Number == 0
+                ? $"The replay has {size}."
+                : $"Run {_failure.Number} failed. Its smallest form has {size}.";
+            return _failure.RepetitionCount == 0
+                ? found
+                : $"{found} It failed in {_failure.FailedRepetitionCount} of {repetitions}.";
+        }
+    }
+
+    /// <summary>Writes NAME.html and NAME.log. Returns why that has failed, or null.</summary>
+    public string? Save(string folder)
+    {
+        try
+        {
+            var stem = Path.Join(Directory.CreateDirectory(folder).FullName, _options.Name);
+            File.WriteAllLines($"{stem}.log", _failure.Run.Logs.Select(static it => it.Text));
+            File.WriteAllText($"{stem}.html", TrialPage.Write(_failure, _journal, _story, Replay));
+            Page = $"{stem}.html";
+            return null;
+        }
+        catch (Exception error) when (PathCheck.IsAccessError(error))
+        {
+            return $"the timeline cannot be saved in {folder}: {error.Message}";
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Runner.Sim.View;
+using Testbed.Sim;
+using Testbed.Sim.Faults;
+using Testbed.Sim.Recording;
+using Testbed.Testing;
+
+namespace Testbed.Runner.Trials;
+
+/// <summary>
+/// Shows a failed run on the page of the simulator, by playing its journal in an empty world.
+/// </summary>
+internal static class TrialPage
+{
+    /// <summary>
+    /// A partition shows this many records on each side of the blamed one, or its last ones.
+    /// </summary>
+    private const int NeighboursMax = 50;
+
+    public static string Write(TestFailure failure, TrialJournal journal, RunStory story, string replay)
+    {
+        var (run, finding, world) = (failure.Run, failure.Run.Finding!, new World(seed: 0));
+        var recorder = RunRecorder.On(world);
+        var names = new SortedDictionary<int, string> { [AtCall.TestNode] = "the test" };
+        foreach (var process in run.Events.Select(static it => it.Process).OfType<ServiceProcess>())
+        {
+            names[TrialJournal.FirstNode + process.Instance - 1] = process.Name;
+        }
+        names.Keys.ToList().ForEach(id => world.AddNode(new NodeId(id), static _ => { }));
+        foreach (var (entry, source) in journal.Entries.Zip(journal.Sources))
+        {
+            world.At(entry.Time, () => Play(world, entry, source));
+        }
+        var broken = new BrokenPromise(CallWords.Name(finding.Kind), finding.Words);
+        world.At(run.End, () => world.Fail(broken, new NodeId(AtCall.TestNode)));
+        world.RunUntil(run.End.PlusMs(1));
+        var failed = $"{failure.FailedRepetitionCount} of {failure.RepetitionCount}";
+        var header = new PageHeader([new("repetitions that failed", failed)], replay, HasSeed: false)
+        {
+            Records = RecordsOf(run, finding),
+        };
+        return RunPage.Write(header, recorder.Finish(), story.Tell(names));
+    }
+
+    private static void Play(World world, JournalEntry entry, RunEvent source)
+    {
+        var node = world.Node(new NodeId(entry.Node));
+        if (entry.Kind == EntryKind.Start && node.Shard is null)
+        {
+            world.Restart(node.Id);
+        }
+        world.Trace.Remark(node.Id, new JournalNoted(entry.Number, entry.Text));
+        if (source.Fault is { } fault)
+        {
+            var lastedMs = fault.Effect is CallEffect.Deploy or CallEffect.Hang ? 0 : source.LastedMs;
+            KeyValuePair<string, string>[] fields =
+                [new("node", $"{entry.Node}"), new("forMs", $"{lastedMs}")];
+            world.Trace.Remark(node.Id, new FaultBegan(entry.Number, FaultNames.Of(fault.Effect), fields));
+        }
+        if ((entry.Kind == EntryKind.End || source.Fault?.Effect == CallEffect.Kill)
+            && node.Shard is not null)
+        {
+            world.Crash(node.Id, CrashKind.Process);
+        }
+    }
+
+    private static List<PageRecord> RecordsOf(TrialResult run, TrialFinding finding)
+    {
+        var inputs = run.Events.Select(static it => it.Input?.Stored.Record).OfType<ComparedRecord>();
+        var all = inputs.UnionBy(run.Outputs, static it => it.Place);
+        var (shown, blamed) = (new List<PageRecord>(), finding.Actual);
+        foreach (var records in all.GroupBy(static it => it.Partition))
+        {
+            var center = blamed?.Partition == records.Key ? blamed.Offset : records.Last().Offset;
+            foreach (var it in records.Where(it => Math.Abs(it.Offset - center) <= NeighboursMax))
+            {
+                shown.Add(
+                    new($"{it.Partition}", it.Place, $"{it.Offset}", it.Shown, it.Place == blamed?.Place));
+            }
+        }
+        if (blamed is null && finding.Expected is { } lost)
+        {
+            shown.Add(new($"{lost.Partition}", "", "missing", lost.Shown, IsBlamed: true));
+        }
+        return shown;
+    }
+}

@@ -1,0 +1,85 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Threading.Tasks;
+using System.Xml.Linq;
+using Testbed.Tests.Shared;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Testbed.Tests.Interop;
+
+/// <summary>
+/// `testbed test` finds the typical bugs of workers in four languages, and passes their corrections.
+/// </summary>
+public sealed class WorkerBugTests(ITestOutputHelper output) : IDisposable
+{
+    private const Need AllClients =
+        Need.Long | Need.ConfluentPython | Need.KafkaPython | Need.KafkaJs | Need.JavaTools;
+
+    private readonly TestedWorker _test = new();
+
+    public void Dispose() => _test.Dispose();
+
+    [Fact]
+    public async Task The_example_of_the_README_loses_its_refund()
+    {
+        var (words, report) =
+            (await _test.WordsOf(".net", "commit-first"), Path.Join(_test.Folder, "junit.xml"));
+
+        var failure = (await _test.Run(1, ["--junit", report, .. words]))["failure"]!;
+
+        var readme = await File.ReadAllTextAsync(Path.Join(RepositoryFolder.Root, "README.md"));
+        Assert.Contains($"{failure["message"]}", readme);
+        Assert.Contains(failure["story"]!.AsArray(), static it => $"{it}".Contains("was killed just"));
+        Assert.Matches("^(burst|trickle):13:kill,", $"{failure["case"]}");
+        Assert.True(File.Exists($"{failure["page"]}"));
+        Assert.Contains($"{failure["replay"]}", XDocument.Load(report).Descendants("failure").Single().Value);
+        await _test.Run(
+            0,
+            ["--replay", "burst:13:kill,1,before,produce,refunds,1,0", "--runs", "1", .. words, "--fixed"]);
+    }
+
+    [TheoryWith(AllClients)]
+    [InlineData(".net", "commit-first")]
+    [InlineData("confluent-python", "auto-commit")]
+    [InlineData("confluent-python", "leaves-its-batch")]
+    [InlineData("kafka-python", "error-ignored")]
+    [InlineData("kafka-python", "refund-not-awaited")]
+    [InlineData("kafkajs", "missing-await")]
+    [InlineData("kafkajs", "total-in-memory")]
+    [InlineData("java", "refund-outside")]
+    [InlineData("java", "offsets-outside")]
+    [InlineData("streams", "at-least-once")]
+    public async Task The_bug_is_found_within_30_runs_and_its_line_repeats_it(string worker, string bug)
+    {
+        var words = await _test.WordsOf(worker, bug);
+
+        var found = (await _test.Run(1, words))["failure"]!;
+        var replayed =
+            (await _test.Run(1, ["--replay", $"{found["case"]}", "--runs", "5", .. words]))["failure"]!;
+
+        output.WriteLine(
+            $"run {found["run"]}: {found["case"]}, which repeats {replayed["failedRepetitions"]} of 5 times");
+        Assert.InRange((int)replayed["failedRepetitions"]!, 4, 5);
+    }
+
+    [TheoryWith(AllClients)]
+    [InlineData(".net")]
+    [InlineData("confluent-python")]
+    [InlineData("kafka-python")]
+    [InlineData("kafkajs")]
+    [InlineData("java")]
+    [InlineData("streams")]
+    public async Task The_corrected_worker_passes_50_runs_beside_two_busy_loops(string worker)
+    {
+        await using var one = ChildProcess.Start(CommandLine.Of("sh", "-c", "while :; do :; done"));
+        await using var other = ChildProcess.Start(one.Command);
+
+        var runs =
+            (await _test.Run(0, ["--runs", "50", .. await _test.WordsOf(worker, "none")]))["runs"]!.AsArray();
+
+        output.WriteLine($"{runs.Average(static it => (double)it!["seconds"]!):F1} s for each run");
+        Assert.InRange(runs.Count(static it => (int)it!["faults"]! > 0), 40, 50);
+    }
+}
