@@ -140,6 +140,23 @@ public sealed class RestApiTests
         """);
 
     [Fact]
+    public void A_normalized_schema_is_checked_with_its_references_in_their_stored_order()
+    {
+        const string Direct = "{'name':'r','subject':'a','version':1}";
+        const string Indirect = "{'name':'r','subject':'b','version':1}";
+        const string Both = "'references':[{'name':'s','subject':'c','version':1}," + Direct + "]";
+
+        _bench.Play($$"""
+            POST /subjects/a/versions {'schema':'x:int'} => 200
+            POST /subjects/b/versions {'schema':'x:text'} => 200
+            POST /subjects/c/versions {'schema':'y:t','references':[{{Indirect}}]} => 200
+            POST /subjects/d/versions {'schema':'z:t','references':[{{Indirect}}]} => 200
+            POST /subjects/d/versions?normalize=true {'schema':'z:t',{{Both}}} => 409
+            POST /subjects/d/versions {'schema':'z:t',{{Both}}} => 200 'version':2
+            """);
+    }
+
+    [Fact]
     public void An_import_keeps_ids_and_versions_and_overwrites_nothing() => _bench.Play("""
         POST /subjects/a/versions {'schema':'x:t','id':7} => 422 42205
         PUT /mode {'mode':'IMPORT'} => 200 IMPORT

@@ -22,6 +22,9 @@ internal sealed class SchemaChecks(IReadOnlyList<ISchemaFormat> formats)
     public SchemaContent Prepare(RegistryState state, string subject, SchemaContent given, bool normalizes)
     {
         var format = FormatOf(given);
+
+        // The first reference with a name wins, so the checks must see the order that will be stored.
+        given = given with { References = InStoredOrder(given.References, normalizes) };
         var references = ReferenceWalk.Resolve(state, subject, given);
 
         // A request without a text stands for the latest version, which may change between two attempts.
@@ -33,7 +36,7 @@ internal sealed class SchemaChecks(IReadOnlyList<ISchemaFormat> formats)
             _source = (given.Type, given.Text);
             _references = references;
         }
-        return Rewritten(given, _candidate, normalizes);
+        return new(given.Type, normalizes ? _candidate.Normalized : _candidate.Canonical, given.References);
     }
 
     /// <inheritdoc cref="IParsedSchema.ValidateAsNew"/>
@@ -88,11 +91,6 @@ internal sealed class SchemaChecks(IReadOnlyList<ISchemaFormat> formats)
                 : _reasons[key] = _reasons.GetValueOrDefault(key) ?? Compare(Parse(state, old), old, level);
         }
     }
-
-    private static SchemaContent Rewritten(SchemaContent given, IParsedSchema parsed, bool normalizes) => new(
-        given.Type,
-        normalizes ? parsed.Normalized : parsed.Canonical,
-        InStoredOrder(given.References, normalizes));
 
     private static IReadOnlyList<StoredReference> InStoredOrder(
         IReadOnlyList<StoredReference> references, bool normalizes) =>
