@@ -33,7 +33,7 @@ public sealed class FaultPortTests : IDisposable
         await using var node =
             ChildProcess.Start(start with { Arguments = [.. start.Arguments, "--fault-port", "0"] });
         Assert.True(await node.Prints(3, TimeSpan.FromMinutes(1)), node.ErrorText);
-        var faults = Regex.Match(node.OutputText, @"http://\S+/faults").Value;
+        var faults = Regex.Match(node.OutputText, @"http://\S+/faults", RegexOptions.NonBacktracking).Value;
         using var producer = ProducerOf(node);
 
         var rule = await Post(
@@ -114,7 +114,8 @@ public sealed class FaultPortTests : IDisposable
     private static IProducer<Null, string> ProducerOf(ChildProcess node) => new ProducerBuilder<Null, string>(
         new ProducerConfig
         {
-            BootstrapServers = Regex.Match(node.OutputText, "PLAINTEXT://([^,]+)").Groups[1].Value,
+            BootstrapServers =
+                Regex.Match(node.OutputText, "PLAINTEXT://[^,]+", RegexOptions.NonBacktracking).Value,
         }).Build();
 
     private async Task<JsonNode> Post(string url, string body, HttpStatusCode expected)

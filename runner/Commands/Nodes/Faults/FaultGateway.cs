@@ -24,8 +24,9 @@ internal sealed class FaultGateway : IDisposable
     /// <summary>
     /// The client ids of the brokers and the console, which may share a listener with the clients.
     /// </summary>
-    private static readonly Regex OwnClient =
-        new(@"^((replica|transactions|shares|testbed-registry)-\d+|testbed-console)$");
+    private static readonly Regex OwnClient = new(
+        @"^(?:(?:replica|transactions|shares|testbed-registry)-\d+|testbed-console)$",
+        RegexOptions.NonBacktracking);
 
     private readonly RequestRules _rules = new() { IsExempt = static id => OwnClient.IsMatch(id ?? "") };
     private readonly List<(int Index, Socket Listener, BrokerProxy Proxy)> _gates = [];

@@ -9,7 +9,6 @@ using System.Threading.Tasks;
 using Microsoft.AspNetCore.Http;
 using Testbed.Testing;
 using Testbed.Wire;
-using Testbed.Wire.Messages;
 
 namespace Testbed.Runner.Commands;
 

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Concurrent;
-using System.IO;
 using System.Linq;
 using System.Net.Sockets;
 using System.Text;
@@ -26,8 +25,9 @@ internal sealed class ServerRelay : IDisposable
     /// A story shows only bytes from such a word on, because other bytes may hold a password.
     /// </summary>
     private static readonly Regex Statement = new(
-        @"(?<![a-z])(select|insert|update|delete|merge|upsert|begin|commit|rollback|incr|hset)\b[ -~]*",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);
+        @"(?<![a-z])(?:select|insert|update|delete|merge|upsert|begin|commit|rollback|incr|hset)\b[ -~]*",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant,
+        Timeout.InfiniteTimeSpan);
 
     private readonly TrialScene _scene;
     private readonly RelayTarget _target;

@@ -57,7 +57,7 @@ internal static class ProgramPath
     }
 
     private static bool IsExecutable(string path) =>
-        OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & Executable) != 0;
+        OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & Executable) != UnixFileMode.None;
 
     private static string[] ListOf(string variable) =>
         (Environment.GetEnvironmentVariable(variable) ?? "")

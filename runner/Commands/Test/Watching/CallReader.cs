@@ -3,7 +3,6 @@ using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
-using Testbed.Compression;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
 using Testbed.Testing;

@@ -20,6 +20,8 @@ internal sealed class LogTail
     /// </summary>
     private const long FloodBytes = 8 * 1024 * 1024;
 
+    private static readonly Regex Colour = new(@"\e\[[0-9;]*[A-Za-z]", RegexOptions.NonBacktracking);
+
     private readonly byte[] _ring = new byte[KeptBytes];
     private long _count;
 
@@ -42,7 +44,7 @@ internal sealed class LogTail
     public List<string> Last(int count) =>
     [
         .. Text.Split('\n').Where(static it => !string.IsNullOrWhiteSpace(it)).TakeLast(count)
-            .Select(static it => Regex.Replace(it.TrimEnd(), @"\e\[[0-9;]*[A-Za-z]", ""))
+            .Select(static it => Colour.Replace(it.TrimEnd(), ""))
             .Select(static it => CallWords.Short(it, LineLengthMax)),
     ];
 
