@@ -151,6 +151,14 @@ internal static class UndoneFixes
             new("sim/Oracles/Groups/LiveGroup.cs", "{ Generation: 0, Recorded: null }", "{ Generation: 0 }"),
         ]),
 
+        // A follower counts as stuck while it writes a large response into tiny segments.
+        new("follower-that-writes-a-large-fetch", ["V4"], [
+            new(
+                "sim/Strict/Causes/ClusterSettles.cs",
+                "lags at offset {log.WrittenEnd}",
+                "lags at offset {log.EndOffset}"),
+        ]),
+
         // Restored files have no modification time, so retention deletes them at once.
         new("restored-files-without-a-time", ["R1"], [
             new(

@@ -174,7 +174,7 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
         }
         var isComplete = partition.Isr.Count == partition.Replicas.Count;
         return !partition.Isr.Contains(id) && MayBeThrottled(topic) ? null
-            : log.EndOffset < leader.Log.EndOffset ? $"lags at offset {log.EndOffset}"
+            : log.EndOffset < leader.Log.EndOffset ? $"lags at offset {log.WrittenEnd}"
             : !partition.Isr.Contains(id) ? "is outside the ISR"
             : !isComplete ? null
             : partition.IsReassigned ? "waits for the end of its reassignment"
