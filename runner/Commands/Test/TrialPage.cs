@@ -26,7 +26,7 @@ internal static class TrialPage
         var (run, finding, world) = (failure.Run, failure.Run.Finding!, new World(seed: 0));
         var recorder = RunRecorder.On(world);
         var names = new SortedDictionary<int, string> { [AtCall.TestNode] = "the test" };
-        foreach (var process in run.Events.Select(static it => it.Process).OfType<ServiceProcess>())
+        foreach (var process in run.Events.Select(static it => it.Process).OfType<TestedProcess>())
         {
             names[TrialJournal.FirstNode + process.Instance - 1] = process.Name;
         }

@@ -12,7 +12,7 @@ internal static class FileRules
     [
         ".cs", ".csproj", ".props", ".targets", ".sln", ".md", ".txt", ".json", ".js", ".mjs", ".html",
         ".css", ".py", ".sh", ".properties", ".gz", ".bin", ".editorconfig", ".gitattributes", ".gitignore",
-        ".java", ".yaml", ".service", ".svg", ".slnf", ".png", ".avsc", ".sql",
+        ".java", ".yaml", ".service", ".svg", ".slnf", ".png", ".avsc", ".sql", ".jsonl",
     ];
 
     private static readonly string[] Entries = [".ci/run", ".ci/long"];

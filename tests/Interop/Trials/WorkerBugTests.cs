@@ -14,8 +14,7 @@ namespace Testbed.Tests.Interop;
 /// </summary>
 public sealed class WorkerBugTests(ITestOutputHelper output) : IDisposable
 {
-    private const Need AllClients =
-        Need.Long | Need.ConfluentPython | Need.KafkaPython | Need.KafkaJs | Need.JavaTools;
+    private const Need AllClients = Need.ConfluentPython | Need.KafkaPython | Need.KafkaJs | Need.JavaTools;
 
     private readonly TestedWorker _test = new();
 
@@ -40,7 +39,7 @@ public sealed class WorkerBugTests(ITestOutputHelper output) : IDisposable
             ["--replay", "burst:13:kill,1,before,produce,refunds,1,0", "--runs", "1", .. words, "--fixed"]);
     }
 
-    [TheoryWith(AllClients)]
+    [TheoryWith(Need.Long | AllClients)]
     [InlineData(".net", "commit-first")]
     [InlineData("confluent-python", "auto-commit")]
     [InlineData("confluent-python", "leaves-its-batch")]
@@ -64,7 +63,7 @@ public sealed class WorkerBugTests(ITestOutputHelper output) : IDisposable
         Assert.InRange((int)replayed["failedRepetitions"]!, 4, 5);
     }
 
-    [TheoryWith(AllClients)]
+    [TheoryWith(Need.Long | AllClients)]
     [InlineData(".net")]
     [InlineData("confluent-python")]
     [InlineData("kafka-python")]

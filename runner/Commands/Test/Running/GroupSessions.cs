@@ -22,7 +22,7 @@ internal sealed class GroupSessions(TrialScene scene)
     private const long OpenAfterTakeoverMs = 1_000;
     private const string ConsumerProtocol = "consumer";
 
-    private readonly ConcurrentDictionary<MemberSeat, ServiceProcess> _members = new();
+    private readonly ConcurrentDictionary<MemberSeat, TestedProcess> _members = new();
     private readonly ConcurrentDictionary<string, Lazy<Task>> _groups = new();
     private readonly ConcurrentDictionary<IRequest, bool> _joins = new(ReferenceEqualityComparer.Instance);
     private int _assignmentCount;
@@ -37,9 +37,9 @@ internal sealed class GroupSessions(TrialScene scene)
     /// <summary>Whether a member waits for a rebalance of the classic protocol.</summary>
     public bool IsRebalancing => !_joins.IsEmpty;
 
-    public bool IsMember(ServiceProcess process) => _members.Any(it => it.Value == process);
+    public bool IsMember(TestedProcess process) => _members.Any(it => it.Value == process);
 
-    public async Task OnRequest(ServiceProcess process, IRequest request)
+    public async Task OnRequest(TestedProcess process, IRequest request)
     {
         var group = request switch
         {
@@ -61,7 +61,7 @@ internal sealed class GroupSessions(TrialScene scene)
         }
     }
 
-    public void OnResponse(ServiceProcess process, IRequest request, IResponse? response)
+    public void OnResponse(TestedProcess process, IRequest request, IResponse? response)
     {
         switch (request, response)
         {
@@ -96,7 +96,7 @@ internal sealed class GroupSessions(TrialScene scene)
     /// <summary>
     /// Ends the process's sessions now, and its transactions soon, as their timeouts would.
     /// </summary>
-    public async Task Expire(ServiceProcess process)
+    public async Task Expire(TestedProcess process)
     {
         scene.Progress.Forget(process);
         scene.Keep(AbortLater(process));
@@ -110,7 +110,7 @@ internal sealed class GroupSessions(TrialScene scene)
     /// <summary>
     /// A transaction usually outlasts its session, so the next owner of the partitions meets it open.
     /// </summary>
-    private async Task AbortLater(ServiceProcess process)
+    private async Task AbortLater(TestedProcess process)
     {
         var assignments = _assignmentCount;
         await scene.Until(() => _assignmentCount > assignments, TimeoutMs);
@@ -122,7 +122,7 @@ internal sealed class GroupSessions(TrialScene scene)
         }
     }
 
-    private void Add(ServiceProcess process, MemberSeat member)
+    private void Add(TestedProcess process, MemberSeat member)
     {
         if (member.Id is [_, ..] && process.IsGone)
         {
@@ -134,7 +134,7 @@ internal sealed class GroupSessions(TrialScene scene)
         }
     }
 
-    private void OnAssigned(ServiceProcess process, string? group)
+    private void OnAssigned(TestedProcess process, string? group)
     {
         if (group is not null && !process.IsGone)
         {

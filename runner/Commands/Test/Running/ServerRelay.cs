@@ -32,12 +32,12 @@ internal sealed class ServerRelay : IDisposable
     private readonly TrialScene _scene;
     private readonly RelayTarget _target;
     private readonly FaultAimer _faults;
-    private readonly Func<Socket, ServiceProcess?> _ownerOf;
+    private readonly Func<Socket, TestedProcess?> _ownerOf;
     private readonly ConcurrentDictionary<Socket, bool> _sockets = new();
     private Gate _gate;
 
     public ServerRelay(
-        TrialScene scene, RelayTarget target, FaultAimer faults, Func<Socket, ServiceProcess?> ownerOf)
+        TrialScene scene, RelayTarget target, FaultAimer faults, Func<Socket, TestedProcess?> ownerOf)
     {
         (_scene, _target, _faults, _ownerOf) = (scene, target, faults, ownerOf);
         TrialCluster.RequireFree("--relay", target.Port);
@@ -185,7 +185,7 @@ internal sealed class ServerRelay : IDisposable
         return await _faults.At(call, isAfter: true) is null && !link.LosesResponse;
     }
 
-    private sealed record Link(ServiceProcess? Process)
+    private sealed record Link(TestedProcess? Process)
     {
         /// <summary>The call that waits for the server's first bytes.</summary>
         public SeenCall? Call { get; set; }

@@ -9,7 +9,7 @@ namespace Testbed.Runner.Trials;
 
 /// <summary>Watches one connection of the service to a broker, and lets faults hit its calls.</summary>
 internal sealed class ServiceConnection(
-    TrialScene scene, GroupSessions sessions, FaultAimer faults, ServiceProcess process,
+    TrialScene scene, GroupSessions sessions, FaultAimer faults, TestedProcess process,
     int broker) : IConnectionTap
 {
     private IRequest? _request;

@@ -19,15 +19,15 @@ internal sealed class ServiceInstances(TrialScene scene, GroupSessions sessions,
     /// <summary>A launcher such as `sh -c 'worker &amp;'` exits while the service goes on.</summary>
     private const int LauncherMs = 500;
 
-    private readonly ServiceProcess?[] _current = new ServiceProcess?[scene.Options.Instances];
+    private readonly TestedProcess?[] _current = new TestedProcess?[scene.Options.Instances];
     private readonly bool[] _isFinished = new bool[scene.Options.Instances];
-    private readonly LogTail[] _logs =
-        [.. Enumerable.Range(0, scene.Options.Instances).Select(static _ => new LogTail())];
+    private readonly OutputTail[] _logs =
+        [.. Enumerable.Range(0, scene.Options.Instances).Select(static _ => new OutputTail())];
     private int _exitCount;
 
-    public IEnumerable<ServiceProcess> All => _current.OfType<ServiceProcess>();
+    public IEnumerable<TestedProcess> All => _current.OfType<TestedProcess>();
 
-    public IReadOnlyList<LogTail> Logs => _logs;
+    public IReadOnlyList<OutputTail> Logs => _logs;
 
     /// <summary>
     /// Whether all inputs are fed, so that a service which exits with code 0 may have done its work.
@@ -43,9 +43,9 @@ internal sealed class ServiceInstances(TrialScene scene, GroupSessions sessions,
     public void StartAll() => Enumerable.Range(1, _current.Length).ToList().ForEach(Start);
 
     /// <summary>Returns the process at the other end of a connection; null for another program.</summary>
-    public ServiceProcess? OwnerOf(Socket accepted, bool mayBeOther)
+    public TestedProcess? OwnerOf(Socket accepted, bool mayBeOther)
     {
-        List<ServiceProcess> all;
+        List<TestedProcess> all;
         lock (_current)    // a new process may connect before its start has returned
         {
             all = [.. All];
@@ -61,7 +61,7 @@ internal sealed class ServiceInstances(TrialScene scene, GroupSessions sessions,
     /// <summary>
     /// Kills a process that the caller has claimed, ends its sessions, and starts its successor.
     /// </summary>
-    public async Task Replace(ServiceProcess process, long afterMs = 0)
+    public async Task Replace(TestedProcess process, long afterMs = 0)
     {
         await process.Kill();
         await sessions.Expire(process);
@@ -92,7 +92,7 @@ internal sealed class ServiceInstances(TrialScene scene, GroupSessions sessions,
             {
                 log.Write($"--- {name} {verb}");
             }
-            var process = new ServiceProcess(
+            var process = new TestedProcess(
                 instance, name, new GuardedProcess(words, variables.EnvironmentOf(instance)), log);
             _current[instance - 1] = process;
             scene.Events.Add(process, EntryKind.Start, verb);
@@ -101,7 +101,7 @@ internal sealed class ServiceInstances(TrialScene scene, GroupSessions sessions,
         }
     }
 
-    private async Task Supervise(ServiceProcess process)
+    private async Task Supervise(TestedProcess process)
     {
         var code = await process.Exited.WaitAsync(scene.Stop);
         await Task.WhenAny(

@@ -17,7 +17,7 @@ internal static class ShellHook
     /// </summary>
     public static async Task<string?> Run(TrialScene scene, string flag, string line)
     {
-        var (log, limitMs) = (new LogTail(), Math.Max(scene.Options.TimeoutMs, TimeMinMs));
+        var (log, limitMs) = (new OutputTail(), Math.Max(scene.Options.TimeoutMs, TimeMinMs));
         var words = GuardedProcess.InShell(scene.Variables.Fill(line, instance: 0));
         using var process = new GuardedProcess(words, scene.Variables.EnvironmentOf(instance: 0));
         var output = log.Follow(process);

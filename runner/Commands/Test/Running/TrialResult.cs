@@ -18,7 +18,7 @@ internal sealed record TrialResult(
     public required Instant End { get; init; }
 
     /// <summary>The output of each instance.</summary>
-    public required IReadOnlyList<LogTail> Logs { get; init; }
+    public required IReadOnlyList<OutputTail> Logs { get; init; }
 
     /// <summary>The habits that were known before, with those of this run.</summary>
     public required ServiceHabits Habits { get; init; }

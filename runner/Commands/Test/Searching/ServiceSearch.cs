@@ -49,7 +49,9 @@ internal sealed class ServiceSearch(TrialRunner runner, TestOutcome outcome, Act
                 {
                     return;
                 }
-                tell("It does not fail each time. Looking for a run that does.");
+                tell(
+                    $"It has failed in {found.FailedRepetitionCount} of {found.RepetitionCount} repetitions. "
+                        + "Looking for a run that always fails; Ctrl-C prints the best one so far.");
             }
         }
         if (outcome.Faults.Count == 0)

@@ -52,9 +52,16 @@ internal static class ProgramPath
         var file = command.SelectMany(static it => it.Split(' '))
             .Where(static it => !it.Contains(Path.PathSeparator))    // a class path
             .FirstOrDefault(static it => SourceEndings.Contains(Path.GetExtension(it)));
-        var name = Path.GetFileNameWithoutExtension(file ?? command[0]);
+        var name = MainClassOf(command) ?? Path.GetFileNameWithoutExtension(file ?? command[0]);
         return name is "" || Launchers.Contains(name) ? "service" : name;
     }
+
+    /// <summary>Returns "Billing" for `java -cp libs com.shop.Billing`.</summary>
+    private static string? MainClassOf(IReadOnlyList<string> command) =>
+        Path.GetFileNameWithoutExtension(command[0]) == "java" && !command.Contains("-jar")
+            ? command.Where(static it => !it.StartsWith('-')).Select(static it => it.Split('.')[^1])
+                .FirstOrDefault(static it => it is [>= 'A' and <= 'Z', ..] && it.All(char.IsLetterOrDigit))
+            : null;
 
     private static bool IsExecutable(string path) =>
         OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & Executable) != UnixFileMode.None;

@@ -12,7 +12,7 @@ internal sealed class TrialJournal
     public const int FirstNode = 101;
 
     private readonly List<JournalEntry> _entries = [];
-    private readonly Dictionary<ServiceProcess, RecentReads> _reads = [];
+    private readonly Dictionary<TestedProcess, RecentReads> _reads = [];
     private readonly Dictionary<CallItem, ToldRecord?> _causes = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<string, int> _inputs = [];    // by place
     private readonly HashSet<string> _read = [];
@@ -109,7 +109,7 @@ internal sealed class TrialJournal
         return cause;
     }
 
-    private RecentReads ReadsOf(ServiceProcess process) =>
+    private RecentReads ReadsOf(TestedProcess process) =>
         _reads[process] = _reads.GetValueOrDefault(process) ?? new();
 
     private JournalEntry Add(RunEvent happened, string words, ToldRecord? cause)

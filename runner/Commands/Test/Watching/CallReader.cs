@@ -39,14 +39,14 @@ internal sealed class CallReader(ReadProgress progress, Func<string?, Uuid, stri
         Count($"{target}.{Crc32C.Of(common):x8}");
 
     /// <summary>Returns the ids of a process's open transactions.</summary>
-    public List<string> TransactionsOf(ServiceProcess process) =>
+    public List<string> TransactionsOf(TestedProcess process) =>
         [.. _transactions.Where(it => it.Value.Process == process).Select(static it => it.Key)];
 
-    public void ForgetTransactions(ServiceProcess process) =>
+    public void ForgetTransactions(TestedProcess process) =>
         TransactionsOf(process).ForEach(id => _transactions.TryRemove(id, out _));
 
     /// <summary>Returns null for a request that does no work.</summary>
-    public SeenCall? OnRequest(ServiceProcess process, IRequest request)
+    public SeenCall? OnRequest(TestedProcess process, IRequest request)
     {
         switch (request)
         {
@@ -73,7 +73,7 @@ internal sealed class CallReader(ReadProgress progress, Func<string?, Uuid, stri
     /// <summary>
     /// Completes the request's call. Returns that call, or the call of a fetch that got records.
     /// </summary>
-    public SeenCall? OnResponse(ServiceProcess process, SeenCall? call, IRequest request, IResponse? response)
+    public SeenCall? OnResponse(TestedProcess process, SeenCall? call, IRequest request, IResponse? response)
     {
         var error = ErrorCode.None;
         switch (request, response)
@@ -151,7 +151,7 @@ internal sealed class CallReader(ReadProgress progress, Func<string?, Uuid, stri
            select (PartitionOf(topic.Topic, topic.TopicId, part.Partition), part.FetchOffset),
     ];
 
-    private SeenCall? OfFetch(ServiceProcess process, FetchRequest request, FetchResponse response)
+    private SeenCall? OfFetch(TestedProcess process, FetchRequest request, FetchResponse response)
     {
         var (positions, items) = (PositionsOf(request), new List<CallItem>());
         foreach (var topic in response.Responses)
@@ -168,7 +168,7 @@ internal sealed class CallReader(ReadProgress progress, Func<string?, Uuid, stri
         return items is [] ? null : new(ServiceCallKind.Consume, process, items) { Result = "" };
     }
 
-    private SeenCall? OfProduce(ServiceProcess process, ProduceRequest request)
+    private SeenCall? OfProduce(TestedProcess process, ProduceRequest request)
     {
         Open(process, request.TransactionalId);
         List<CallItem> items =
@@ -196,7 +196,7 @@ internal sealed class CallReader(ReadProgress progress, Func<string?, Uuid, stri
     }
 
     /// <summary>A commit that repeats the committed offsets is no call.</summary>
-    private SeenCall? OfOffsets(ServiceCallKind kind, ServiceProcess process, List<GroupOffset> offsets)
+    private SeenCall? OfOffsets(ServiceCallKind kind, TestedProcess process, List<GroupOffset> offsets)
     {
         var items = ItemsOf(offsets);
         var lasts = CallWords.Some(items.GroupBy(static it => it.Partition)
@@ -206,7 +206,7 @@ internal sealed class CallReader(ReadProgress progress, Func<string?, Uuid, stri
         return items is [] ? null : new(kind, process, items) { Words = words };
     }
 
-    private SeenCall OfEnd(ServiceProcess process, EndTxnRequest request)
+    private SeenCall OfEnd(TestedProcess process, EndTxnRequest request)
     {
         var items = ItemsOf(_transactions.GetValueOrDefault(request.TransactionalId)?.Offsets ?? []);
         var (kind, verb) = request.Committed
@@ -240,14 +240,14 @@ internal sealed class CallReader(ReadProgress progress, Func<string?, Uuid, stri
            select new GroupOffset(request.GroupId, partition, part.CommittedOffset),
     ];
 
-    private void Commit(ServiceProcess process, List<GroupOffset> offsets)
+    private void Commit(TestedProcess process, List<GroupOffset> offsets)
     {
         var isNew = offsets.Exists(it => it.Offset > progress.CommittedOf(it.Group, it.Partition));
         offsets.ForEach(it => progress.OnCommitted(it.Group, it.Partition, it.Offset));
         process.CommitCount += isNew ? 1 : 0;
     }
 
-    private void Open(ServiceProcess process, string? id)
+    private void Open(TestedProcess process, string? id)
     {
         if (id is not null)
         {
@@ -257,9 +257,9 @@ internal sealed class CallReader(ReadProgress progress, Func<string?, Uuid, stri
 
     private readonly record struct GroupOffset(string Group, TopicPartition Partition, long Offset);
 
-    private sealed class OpenTransaction(ServiceProcess process)
+    private sealed class OpenTransaction(TestedProcess process)
     {
-        public ServiceProcess Process => process;
+        public TestedProcess Process => process;
 
         public IEnumerable<GroupOffset> Offsets { get; private set; } = [];
 

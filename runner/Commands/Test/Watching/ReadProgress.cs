@@ -14,7 +14,7 @@ internal sealed class ReadProgress(RunEvents events)
     private readonly Lock _lock = new();
     private readonly Dictionary<TopicPartition, long> _ends = [];    // of the fed inputs
     private readonly Dictionary<TopicPartition, long> _delivered = [];
-    private readonly Dictionary<(ServiceProcess Process, TopicPartition Partition), long> _positions = [];
+    private readonly Dictionary<(TestedProcess Process, TopicPartition Partition), long> _positions = [];
     private readonly Dictionary<(string Group, TopicPartition Partition), long> _committed = [];
     private readonly Dictionary<TopicPartition, long> _committedMax = [];
 
@@ -40,7 +40,7 @@ internal sealed class ReadProgress(RunEvents events)
         .Select(static it => it.Key)
         .ToList());
 
-    public bool IsFetching(ServiceProcess process) =>
+    public bool IsFetching(TestedProcess process) =>
         Locked(() => _positions.Keys.Any(it => it.Process == process));
 
     public long CommittedOf(string group, TopicPartition partition) =>
@@ -48,7 +48,7 @@ internal sealed class ReadProgress(RunEvents events)
 
     public void OnFed(TopicPartition partition, long offset) => Raise(_ends, partition, offset + 1);
 
-    public void OnFetching(ServiceProcess process, TopicPartition partition, long offset)
+    public void OnFetching(TestedProcess process, TopicPartition partition, long offset)
     {
         lock (_lock)
         {
@@ -71,7 +71,7 @@ internal sealed class ReadProgress(RunEvents events)
     }
 
     /// <summary>Call when the process has ended or may have other partitions now.</summary>
-    public void Forget(ServiceProcess process)
+    public void Forget(TestedProcess process)
     {
         lock (_lock)
         {

@@ -37,7 +37,7 @@ internal sealed class RunEvents
         Interlocked.Exchange(ref _progressedAt, Now.Ticks);
     }
 
-    public void Add(ServiceProcess process, EntryKind kind, string words) =>
+    public void Add(TestedProcess process, EntryKind kind, string words) =>
         _all.Enqueue(new(Now, kind) { Process = process, Words = $"{process.Name} {words}" });
 
     public void Add(SeenCall call)
@@ -64,7 +64,7 @@ internal sealed class RunEvents
 internal sealed record RunEvent(Instant Time, EntryKind Kind)
 {
     /// <summary>Null for an input.</summary>
-    public ServiceProcess? Process { get; init; }
+    public TestedProcess? Process { get; init; }
 
     public string Words { get; init; } = "";
 

@@ -9,7 +9,7 @@ namespace Testbed.Runner.Trials;
 /// <param name="name">The instance's name in stories.</param>
 /// <param name="guarded">The process with its children.</param>
 /// <param name="log">Receives its output.</param>
-internal sealed class ServiceProcess(int instance, string name, GuardedProcess guarded, LogTail log)
+internal sealed class TestedProcess(int instance, string name, GuardedProcess guarded, OutputTail log)
 {
     private const int LastOutputMs = 1_000;
 

@@ -10,7 +10,7 @@ using Testbed.Testing;
 namespace Testbed.Runner.Trials;
 
 /// <summary>Keeps the end of the output of a service's processes. Thread-safe.</summary>
-internal sealed class LogTail
+internal sealed class OutputTail
 {
     private const int KeptBytes = 256 * 1024;
     private const int LineLengthMax = 300;
