@@ -43,6 +43,10 @@ internal sealed record StoredLogLocation(SimDisk Disk, DirectoryNode Directory)
     public static string TopicIdOf(SimNode node, TopicPartition partition) =>
         Find(node, partition)?.TopicId() ?? "";
 
+    /// <summary>Whether both directories name their topics, and these are two topics with one name.</summary>
+    internal bool IsOfOtherTopicThan(StoredLogLocation other) =>
+        (TopicId(), other.TopicId()) is ([_, ..] own, [_, ..] others) && own != others;
+
     /// <summary>
     /// Whether to prefer this directory. A disk with a failed sync loses, because the node no longer uses it.
     /// </summary>

@@ -129,6 +129,7 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
                 _throttles.OnResponse(call, response);
                 _reserves.OnResponse(call, response);
             }
+            Disturbances.OnResponse(call);
             _records.OnResponse(call, response);
             _connections.OnResponse(call);
             _decisions.OnResponse(call, response);

@@ -159,6 +159,34 @@ internal static class UndoneFixes
                 "lags at offset {log.EndOffset}"),
         ]),
 
+        // A moved log is compared with the log of a deleted topic, which a dead disk has kept.
+        new("move-beside-a-deleted-topic", ["S13"], [
+            new("sim/Formats/StoredLogLocation.cs", "&& own != others;", "&& own != others && false;"),
+        ]),
+
+        // A fetch counts as overslept between the coordinator's response and the wake that follows it.
+        new("share-fetch-ends-before-its-wake", ["share-response"], [
+            new(
+                "engine/Node/ShareLeaders/SharePartition.cs",
+                " && !_isWakeOwed",
+                " && (!_isWakeOwed || !_isPosted)"),
+        ]),
+
+        // A node counts as stuck while each snapshot is replaced before its tiny chunks have arrived.
+        new("snapshot-replaced-during-its-download", ["V4"], [
+            new("sim/Strict/StrictOracles.cs", "Disturbances.OnResponse(call);", ""),
+        ]),
+
+        // A coordinator may not refuse writes, although a new replica has raised the ISR that it needs.
+        new("coordinator-behind-an-added-replica", ["E1"], [
+            new("sim/Strict/Causes/ErrorCauses.cs", "Unrest | ErrorCause.SmallIsr", "Unrest"),
+        ]),
+
+        // An unregistered broker must be back before two of its usual heartbeats have passed.
+        new("unregistered-broker-with-usual-heartbeats", ["E1"], [
+            new("sim/Strict/Causes/Disturbances.cs", "UsualHeartbeatMs = 2_000;", "UsualHeartbeatMs = 0;"),
+        ]),
+
         // Restored files have no modification time, so retention deletes them at once.
         new("restored-files-without-a-time", ["R1"], [
             new(

@@ -38,6 +38,7 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
     private bool _isReadOutdated;    // Verify was called since the last read of the state began
     private bool _isLogRead;         // by one fetch, because others would read the same records
     private bool _isPosted;
+    private bool _isWakeOwed;        // a response is applied, and CallCoordinator has not resumed yet
 
     private enum Phase
     {
@@ -78,8 +79,8 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
     }
 
     /// <summary>Whether records are available, although no call of the waiting fetches is posted.</summary>
-    public bool HasUnannounced =>
-        MayDeliver && !_isPosted && Core.NextOffset < Bound.Value && partition.Log.StartOffset < Bound;
+    public bool HasUnannounced => MayDeliver && !_isPosted && !_isWakeOwed
+        && Core.NextOffset < Bound.Value && partition.Log.StartOffset < Bound;
 
     /// <summary>Returns the offset from which a fetch should read now, or null if it must wait.</summary>
     public long? FindNextOffset()
@@ -251,6 +252,7 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
         while (NeedsWrite || NeedsRead)
         {
             var error = NeedsWrite ? await Write() : await Read();
+            _isWakeOwed = false;
             _call = error.IsNone ? Call.Running : Call.Retrying;
             if (error.Code is ErrorCode.FencedLeaderEpoch or ErrorCode.FencedStateEpoch
                 || (error.Code == ErrorCode.InvalidRequest && IsLoaded))
@@ -279,6 +281,7 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
         if (error.IsNone)
         {
             Core.OnWritten();
+            _isWakeOwed = true;
             _storedStart = change.StartOffset;
             Confirm(Core.StoredWrite, default);
         }
@@ -302,6 +305,7 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
         if (error.IsNone && _phase == Phase.Verifying && !_isReadOutdated)
         {
             _phase = Phase.Delivering;
+            _isWakeOwed = true;
         }
         return error;
     }

@@ -28,9 +28,9 @@ public sealed class MovedIsWhole : IDiskWatcher
         {
             if (moved is not null
                 && other.Tree.FindDirectory(name) is { } left
+                && !new StoredLogLocation(other, left).IsOfOtherTopicThan(new(disk, moved))
                 && world.Promises.Judges(
                     PromiseId, world.Damage.ExcuseFor(disk).Or(world.Damage.ExcuseFor(other)))
-
                 && (Missing(left, moved) ?? Undeleted(name, new(other, left), new(disk, moved)))
                     is { } problem)
             {

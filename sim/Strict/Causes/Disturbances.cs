@@ -30,6 +30,7 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
 
     private const long FirstSettleMs = 500;
     private const long ConnectionDelayMaxMs = 1_000;
+    private const long UsualHeartbeatMs = 2_000;
 
     /// <summary>Snapshots that are closer together can delete what a follower is about to fetch.</summary>
     private const long SnapshotIntervalMinMs = 600;
@@ -146,11 +147,25 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
         }
     }
 
-    public void OnDecided(ControllerStep step)
+    /// <summary>A download in tiny chunks may take longer than the leader keeps its snapshot.</summary>
+    public void OnResponse(ServedCall call)
     {
-        if (step.Response is UnregisterBrokerResponse { ErrorCode: ErrorCode.None })
+        if (call.Request is FetchSnapshotRequest { Topics: [{ Partitions: [{ Position: > 0 }] }] }
+            && cluster.Has(call.Sender) && call.Errors.Contains(ErrorCode.SnapshotNotFound)
+            && cluster.World.Options.Knobs.SnapshotChunkBytes < Knobs.Usual.SnapshotChunkBytes)
         {
             Disturb(Now);
+        }
+    }
+
+    public void OnDecided(ControllerStep step)
+    {
+        if (step is { Request: UnregisterBrokerRequest { BrokerId: var id }, Response: var response }
+            && response is UnregisterBrokerResponse { ErrorCode: ErrorCode.None })
+        {
+            // The broker registers at its next heartbeat, and is unfenced at the one after that.
+            var broker = cluster.Machines.FirstOrDefault(it => it.Node.Id.Value == id);
+            Disturb(Now.PlusMs(broker?.Setting("broker.heartbeat.interval.ms", UsualHeartbeatMs) ?? 0));
         }
         else if (step.Request is CreateTopicsRequest or CreatePartitionsRequest or DeleteTopicsRequest)
         {

@@ -39,4 +39,7 @@ internal enum ErrorCause
 
     /// <summary>A disk of the responding node has lately been short of space.</summary>
     FullDisk = 512,
+
+    /// <summary>The ISR of a log that the request needs is below min.insync.replicas.</summary>
+    SmallIsr = 1024,
 }

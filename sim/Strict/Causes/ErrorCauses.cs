@@ -73,7 +73,8 @@ internal static class ErrorCauses
         ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch or ErrorCode.UnknownLeaderEpoch
             or ErrorCode.LeaderNotAvailable or ErrorCode.ReplicaNotAvailable or ErrorCode.OffsetNotAvailable
             or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.NotCoordinator
-            or ErrorCode.CoordinatorNotAvailable or ErrorCode.TransactionCoordinatorFenced => Unrest,
+            or ErrorCode.TransactionCoordinatorFenced => Unrest,
+        ErrorCode.CoordinatorNotAvailable => Unrest | ErrorCause.SmallIsr,
         ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend or ErrorCode.RequestTimedOut
             or ErrorCode.CoordinatorLoadInProgress => Unrest | ErrorCause.Backlog,
         ErrorCode.InvalidReplicationFactor => ErrorCause.Fault,

@@ -91,6 +91,7 @@ internal sealed class ErrorsHaveCauses(
             | If(disturbances.HasDeletedRecords(call.Node), ErrorCause.Deletion)
             | If(_failedProducers.Contains(sender), ErrorCause.FailedProduce)
             | If(backlogs.ExcuseFor(call, since) != Excuse.None, ErrorCause.Backlog)
+            | If(LeadersTakeRecords.WaitsForTheIsr(call), ErrorCause.SmallIsr)
             | If(HasLimit(call), ErrorCause.Limit);
 
         static ErrorCause If(bool isSo, ErrorCause cause) => isSo ? cause : ErrorCause.None;

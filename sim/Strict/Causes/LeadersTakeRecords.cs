@@ -1,5 +1,7 @@
 using System.Linq;
 using Testbed.Models.Histories;
+using Testbed.Node.Controller;
+using Testbed.Node.Replication;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -30,10 +32,16 @@ internal sealed class LeadersTakeRecords(Cluster cluster, Disturbances disturban
         }
     }
 
-    /// <summary>Whether a write waits at a leader whose ISR is now below min.insync.replicas.</summary>
-    public static bool WaitsForTheIsr(ServedCall call) => call.Request is ProduceRequest { Acks: -1 } produce
-        && produce.TopicData.Any(topic =>
-            topic.PartitionData.Any(part => LeadOf(call, topic, part.Index) is { HasEnoughInSync: false }));
+    /// <summary>
+    /// Whether the request may wait for a log whose ISR is below min.insync.replicas. That needs no fault,
+    /// because an operator can raise the minimum, or add a replica to a partition that had fewer.
+    /// </summary>
+    public static bool WaitsForTheIsr(ServedCall call) => call.Request is ProduceRequest produce
+        ? produce.Acks == -1 && produce.TopicData.Any(topic =>
+            topic.PartitionData.Any(part => LeadOf(call, topic, part.Index) is { HasEnoughInSync: false }))
+        : call.Server.Running?.Partitions.All.Any(it => TopicNames.IsInternal(it.Name.Topic)
+            && LeadOf(call, it) is { HasEnoughInSync: false, Assignment: var known }
+            && known.Isr.Count < known.Replicas.Count) == true;
 
     public void OnResponse(ServedCall call, IResponse response)
     {
@@ -58,13 +66,18 @@ internal sealed class LeadersTakeRecords(Cluster cluster, Disturbances disturban
     private static Lead? LeadOf(ServedCall call, ProduceRequestTopicProduceData topic, int index)
     {
         var node = call.Server.Running;
-        var replica = node?.Partitions.Find(topic.TopicId, index) ?? node?.Partitions.Find(topic.Name, index);
+        return LeadOf(
+            call, node?.Partitions.Find(topic.TopicId, index) ?? node?.Partitions.Find(topic.Name, index));
+    }
+
+    private static Lead? LeadOf(ServedCall call, Partition? replica)
+    {
         if (replica is not { Leading.Assignment: { } assignment, IsLocked: false, Log.IsOffline: false })
         {
             return null;
         }
         var needed = long.Max(
-            ImageFacts.MinInSync(node!.Metadata.Image, replica.Name.Topic, call.Node),
+            ImageFacts.MinInSync(call.Server.Running!.Metadata.Image, replica.Name.Topic, call.Node),
             call.Server.Setting("min.insync.replicas", 1));
         return new Lead(replica, assignment, assignment.Isr.Count >= needed);
     }
