@@ -187,6 +187,14 @@ internal static class UndoneFixes
             new("sim/Strict/Causes/Disturbances.cs", "UsualHeartbeatMs = 2_000;", "UsualHeartbeatMs = 0;"),
         ]),
 
+        // A write of share state may not time out, although its timeout is 200 ms.
+        new("share-write-with-a-short-timeout", ["E1"], [
+            new(
+                "sim/Strict/Causes/ErrorsHaveCauses.cs",
+                "HasMetShortTimeout(call), ErrorCause.ShortTimeout",
+                "HasMetShortTimeout(call), ErrorCause.None"),
+        ]),
+
         // Restored files have no modification time, so retention deletes them at once.
         new("restored-files-without-a-time", ["R1"], [
             new(

@@ -42,4 +42,7 @@ internal enum ErrorCause
 
     /// <summary>The ISR of a log that the request needs is below min.insync.replicas.</summary>
     SmallIsr = 1024,
+
+    /// <summary>A write of share state has waited for a timeout that is unusually short.</summary>
+    ShortTimeout = 2048,
 }

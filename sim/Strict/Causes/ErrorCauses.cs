@@ -74,7 +74,7 @@ internal static class ErrorCauses
             or ErrorCode.LeaderNotAvailable or ErrorCode.ReplicaNotAvailable or ErrorCode.OffsetNotAvailable
             or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.NotCoordinator
             or ErrorCode.TransactionCoordinatorFenced => Unrest,
-        ErrorCode.CoordinatorNotAvailable => Unrest | ErrorCause.SmallIsr,
+        ErrorCode.CoordinatorNotAvailable => Unrest | ErrorCause.SmallIsr | ErrorCause.ShortTimeout,
         ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend or ErrorCode.RequestTimedOut
             or ErrorCode.CoordinatorLoadInProgress => Unrest | ErrorCause.Backlog,
         ErrorCode.InvalidReplicationFactor => ErrorCause.Fault,

@@ -92,10 +92,18 @@ internal sealed class ErrorsHaveCauses(
             | If(_failedProducers.Contains(sender), ErrorCause.FailedProduce)
             | If(backlogs.ExcuseFor(call, since) != Excuse.None, ErrorCause.Backlog)
             | If(LeadersTakeRecords.WaitsForTheIsr(call), ErrorCause.SmallIsr)
+            | If(HasMetShortTimeout(call), ErrorCause.ShortTimeout)
             | If(HasLimit(call), ErrorCause.Limit);
 
         static ErrorCause If(bool isSo, ErrorCause cause) => isSo ? cause : ErrorCause.None;
     }
+
+    /// <summary>The node's clock may run a little fast.</summary>
+    private bool HasMetShortTimeout(ServedCall call) =>
+        call.Api is >= ApiKey.InitializeShareGroupState and <= ApiKey.ReadShareGroupStateSummary
+        && call.Server.Setting("share.coordinator.write.timeout.ms", long.MaxValue)
+            is < ResponsesArePrompt.ResponseMaxMs and var timeoutMs
+        && cluster.World.Now.MsSince(call.BeganAt) >= timeoutMs * 9 / 10;
 
     private bool MeetsFullDisk(ServedCall call) => call.Api is ApiKey.Produce or ApiKey.AlterReplicaLogDirs
         && call.Server.Node.Disks.Any(static disk => disk.Volume.WasCrowded)
