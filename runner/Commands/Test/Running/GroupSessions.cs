@@ -16,11 +16,16 @@ namespace Testbed.Runner.Trials;
 /// Knows which members of groups belong to which process, so that a dead member's session can end at once.
 /// Thread-safe.
 /// </summary>
-internal sealed class GroupSessions(TrialScene scene)
+/// <param name="scene">The run.</param>
+/// <param name="hasSecondFault">Whether a second fault may meet the open transaction of the first.</param>
+internal sealed class GroupSessions(TrialScene scene, bool hasSecondFault)
 {
     private const long TimeoutMs = 10_000;
     private const long OpenAfterTakeoverMs = 1_000;
     private const string ConsumerProtocol = "consumer";
+
+    /// <summary>The usual transaction.timeout.ms minus the usual session.timeout.ms.</summary>
+    private const long OpenForSecondFaultMs = 15_000;
 
     private readonly ConcurrentDictionary<MemberSeat, TestedProcess> _members = new();
     private readonly ConcurrentDictionary<string, Lazy<Task>> _groups = new();
@@ -114,7 +119,7 @@ internal sealed class GroupSessions(TrialScene scene)
     {
         var assignments = _assignmentCount;
         await scene.Until(() => _assignmentCount > assignments, TimeoutMs);
-        await scene.Delay(OpenAfterTakeoverMs);
+        await scene.Delay(hasSecondFault ? OpenForSecondFaultMs : OpenAfterTakeoverMs);
         if (process.IsGone || process.IsFrozen)
         {
             await Task.WhenAll(scene.Calls.TransactionsOf(process).Select(scene.Cluster.Fence));

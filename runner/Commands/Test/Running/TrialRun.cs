@@ -42,7 +42,7 @@ internal sealed class TrialRun(
         await using var cluster = await TrialCluster.Start(options, brokerCount, Tap, end.Token);
         var scene = new TrialScene(options, cluster, end.Token);
         var folder = Directory.CreateTempSubdirectory("testbed-run-");
-        var sessions = new GroupSessions(scene);
+        var sessions = new GroupSessions(scene, hasSecondFault: one.Faults.Count > 1);
         var instances = new ServiceInstances(scene, sessions, isCalm: expected is null);
         using var decoder = new RecordDecoder(cluster.Target, end.Token);
         var parts = new Parts(
