@@ -1,4 +1,5 @@
 using System;
+using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
@@ -61,6 +62,24 @@ public sealed class WorkerBugTests(ITestOutputHelper output) : IDisposable
         output.WriteLine(
             $"run {found["run"]}: {found["case"]}, which repeats {replayed["failedRepetitions"]} of 5 times");
         Assert.InRange((int)replayed["failedRepetitions"]!, 4, 5);
+    }
+
+    /// <summary>The third process stops its restore at the open transaction of the first.</summary>
+    [FactWith(Need.Long)]
+    public async Task Streamiz_loses_counts_after_two_kills_unless_it_restores_to_the_end()
+    {
+        const string Kills = "burst:all:kill,1,after,produce,word-count-counts-changelog,1,0"
+            + ":kill,1,before,produce,counts,3900,0";
+        var lines = _test.Save("lines", string.Join(' ', Enumerable.Repeat("word", 4_000)));
+        string[] flags = ["--input", $"lines={lines}", "--env", "KAFKA={bootstrap}", "--topic", "counts"];
+        string[] replay = ["--expect", "last-per-key", "--replay", Kills, "--runs", "2"];
+        string[] words =
+            [.. flags, .. replay, "--", "dotnet", await TestedWorker.ExampleOf("Analytics"), "word-count"];
+
+        var message = $"{(await _test.Run(1, [.. words, "--unguarded"]))["failure"]!["message"]}";
+
+        Assert.InRange(int.Parse(message.Split('"')[1], CultureInfo.InvariantCulture), 1, 3_999);
+        await _test.Run(0, words);
     }
 
     [TheoryWith(Need.Long | AllClients)]
