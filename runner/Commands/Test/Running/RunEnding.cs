@@ -8,13 +8,14 @@ namespace Testbed.Runner.Trials;
 /// </summary>
 internal sealed class RunEnding(TestOptions options, ServiceHabits habits)
 {
+    public const long AutoCommitMs = 6_000;    // above the usual auto.commit.interval.ms
+
     private const long FirstQuietMs = 2_000;
     private const long CalmQuietMs = 1_000;
     private const long QuietMinMs = 300;
     private const long QuietMaxMs = 1_500;
     private const long PatienceMinMs = 3_000;
     private const long CommitSlackMs = 1_500;
-    private const long AutoCommitMs = 6_000;    // above the usual auto.commit.interval.ms
 
     /// <summary>A service that has not progressed for this time is stuck.</summary>
     public long StuckMs => habits.IsKnown

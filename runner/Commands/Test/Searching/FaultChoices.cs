@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Sim.Faults;
@@ -13,6 +14,8 @@ internal sealed class FaultChoices(TestOptions options, ServiceHabits habits)
     private const long OutageMs = 2_000;
     private const long HangMinMs = 1_000;
 
+    private bool CommitsByTimer => habits.CommitDelayMs > RefusalMs;
+
     public IEnumerable<(CallEffect Effect, bool IsAfter, double Weight)> At(SeenCall call) =>
         from effect in FaultNames.All.Values
         where options.Effects.Contains(effect)
@@ -25,7 +28,9 @@ internal sealed class FaultChoices(TestOptions options, ServiceHabits habits)
     {
         var forMs = effect switch
         {
-            CallEffect.Hang => HangMinMs + (habits.CommitDelayMs * 5 / 4),
+            // The runs without faults have seen only the rest of a timer's interval.
+            CallEffect.Hang => Math.Max(
+                HangMinMs + (habits.CommitDelayMs * 5 / 4), CommitsByTimer ? RunEnding.AutoCommitMs : 0),
             CallEffect.Deploy => GraceMs,
             CallEffect.Freeze => TakeoverMaxMs,
             CallEffect.Refuse => RefusalMs,
@@ -41,7 +46,7 @@ internal sealed class FaultChoices(TestOptions options, ServiceHabits habits)
 
         // A hang finds what a kill finds, and also a commit by a timer. It takes as long as that timer.
         (CallEffect.Hang, ServiceCallKind.Produce or ServiceCallKind.ServerCommand) =>
-            habits.CommitDelayMs > RefusalMs ? 9 : 1,
+            CommitsByTimer ? 9 : 1,
         (CallEffect.Kill, ServiceCallKind.SendOffsets) => 3,
         (CallEffect.Kill, _) => 7,
         (CallEffect.LoseResponse, ServiceCallKind.Commit or ServiceCallKind.SendOffsets) => 1,
