@@ -98,6 +98,11 @@ internal sealed class TestFlags
             86_400,
             "The seconds in which the service must start, or make progress. Default: 30.");
 
+    public Option<int?> Pause { get; } = Number(
+        "--pause",
+        3_600,
+        "The seconds that the service may work without a request. Needed only for pauses above 5 s.");
+
     public Option<int?> Seed { get; } =
         Number("--seed", int.MaxValue, "Varies the choice among equally rare calls. Default: 1.");
 
@@ -123,7 +128,7 @@ internal sealed class TestFlags
         Inputs.Required = true;
         Expect.AcceptOnlyFromAmong("at-least-once", "exactly-once", "last-per-key");
         Option[] verdict = [Inputs, Expect, Ordered, Compared, Ignored, Before, Check];
-        Option[] search = [Relays, Runs, Instances, Partitions, Jobs, Faults, Timeout, Seed, Replay];
+        Option[] search = [Relays, Runs, Instances, Partitions, Jobs, Faults, Timeout, Pause, Seed, Replay];
         Option[] cluster = [Variables, Port, RegistryPort, Topics, Overrides, Schemas];
         Option[] results = [Failures, Json, JUnit];
         Array.ForEach([.. verdict, .. search, .. cluster, .. results], command.Add);

@@ -49,6 +49,7 @@ internal sealed class TestOptionsReader(TestFlags flags, ParseResult parsed, Out
             Port = parsed.GetValue(flags.Port) ?? 0,
             RegistryPort = parsed.GetValue(flags.RegistryPort) ?? 0,
             TimeoutMs = (parsed.GetValue(flags.Timeout) ?? 30) * 1_000L,
+            PauseMs = (parsed.GetValue(flags.Pause) ?? 0) * 1_000L,
             Effects = EffectsOf(parsed.GetValue(flags.Faults)),
         };
         return Conflict(options) is { } conflict ? throw CommandException.NothingRun(conflict) : options;
@@ -198,6 +199,9 @@ internal sealed class TestOptionsReader(TestFlags flags, ParseResult parsed, Out
                 "--instances above 1 needs Linux, which tells the process of a connection.",
             _ when options.Relays.CountBy(static it => it.Name).Any(static it => it.Value > 1) =>
                 "two relays have the same name.",
+            { Relays: [] } when parsed.GetValue(flags.Faults) is not null
+                && options.Effects.Intersect(FaultNames.OfRelays).ToList() is [var effect, ..] =>
+                $"--faults {FaultNames.Of(effect)} needs --relay.",
             _ when unused is not null =>
                 $"--relay {unused} is not used. Put {{{unused}}} into the command or into --env.",
             _ => parsed.GetValue(flags.Jobs) > 1 ? ConflictOfJobs(options) : null,

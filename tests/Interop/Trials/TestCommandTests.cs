@@ -64,6 +64,19 @@ public sealed class TestCommandTests : IDisposable
     }
 
     [FactWith(Need.KafkaPython)]
+    public async Task A_write_after_a_pause_is_seen_and_hit_with_an_input_that_has_a_key()
+    {
+        const string Late = "assert message.key == b'k'; consumer.commit(); __import__('time').sleep(3)";
+        string[] replay = ["--replay", KillAtFirstWrite, "--runs", "1"];
+        string[] schema = ["--schema", $"typo-key={_test.Save("key.avsc", "\"string\"")}"];
+
+        var result = await Copy(1, "k:1\n", Late, [.. replay, .. schema, "--key-separator", ":"]);
+
+        Assert.Contains("A record is lost: out lacks", $"{result["failure"]!["message"]}");
+        Assert.Contains("typo is no input", $"{result["warnings"]}");
+    }
+
+    [FactWith(Need.KafkaPython)]
     public async Task A_stuck_service_fails_with_its_last_log_lines()
     {
         const string Locks = "p = os.environ['TESTBED_DIR'] + '/lock'\n"

@@ -19,6 +19,7 @@ internal sealed class FaultRoutes(RequestRules rules, Func<string, int> disconne
 {
     private const int BodyBytesMax = 64 * 1024;
 
+    private static readonly JsonSerializerOptions Plain = new() { Encoder = JsonStyle.Writing.Encoder };
     private static readonly string[] Effects = ["answer", "delayMs", "loseRequest", "loseResponse"];
     private static readonly string[] Members = ["api", "topic", "clientId", "after", "times", .. Effects];
 
@@ -35,7 +36,7 @@ internal sealed class FaultRoutes(RequestRules rules, Func<string, int> disconne
             : Route(request.Method, $"{request.Path}", TextFile.Decode(bytes.AsSpan(0, length)) ?? "");
         context.Response.StatusCode = status;
         context.Response.ContentType = "application/json";
-        await context.Response.WriteAsync($"{body.ToJsonString()}\n", context.RequestAborted);
+        await context.Response.WriteAsync($"{body.ToJsonString(Plain)}\n", context.RequestAborted);
     }
 
     private static (int, JsonNode) Error(int status, string words) =>
@@ -85,12 +86,18 @@ internal sealed class FaultRoutes(RequestRules rules, Func<string, int> disconne
             Named<ApiKey>(given["api"], "api must name an API of Kafka, such as Produce"), brokerCount: 1);
         rule = Text(given, "topic") is { } topic ? rule.ForTopic(topic) : rule;
         rule = Text(given, "clientId") is { } client ? rule.FromClient(client) : rule;
-        rule.After(Count(given, "after") ?? 0).Times(Count(given, "times") ?? int.MaxValue);
+        var times = Count(given, "times") ?? int.MaxValue;
+        rule.After(Count(given, "after") ?? 0)
+            .Times(times > 0 ? times : throw new JsonException("times must be 1 or more"));
         var (delayMs, error) = (Count(given, "delayMs"), given["answer"]);
         bool[] endings = [error is not null, IsOn(given, "loseRequest"), IsOn(given, "loseResponse")];
-        if (endings.Count(static it => it) > 1 || (!endings.Contains(true) && delayMs is null))
+        if (endings.Count(static it => it) > 1)
         {
-            throw new JsonException("give delayMs, one of answer, loseRequest and loseResponse, or both");
+            throw new JsonException("give only one of answer, loseRequest and loseResponse");
+        }
+        if (!endings.Contains(true) && delayMs is null)
+        {
+            throw new JsonException($"the rule has no effect; give one of {string.Join(", ", Effects)}");
         }
         rule.Delay(TimeSpan.FromMilliseconds(delayMs ?? 0));
         rule = error is null

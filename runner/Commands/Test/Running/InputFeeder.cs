@@ -84,9 +84,10 @@ internal sealed class InputFeeder(
     {
         var record = format.Read(line.Bytes, line.InFile);
         RecordSender.ThrowIfNoPartition(record, line.InFile, partitionCount);
-        return record is { Key: null, Partition: null }
-            ? record with { Partition = (line.Number - 1) % partitionCount }
-            : record;
+        var chosen = record.Key is { } key
+            ? Murmur2.PartitionOf(key.Span, partitionCount)
+            : (line.Number - 1) % partitionCount;
+        return record with { Partition = record.Partition ?? chosen };
     }
 
     private bool IsReady() => !sessions.IsRebalancing

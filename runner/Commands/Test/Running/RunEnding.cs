@@ -10,7 +10,7 @@ internal sealed class RunEnding(TestOptions options, ServiceHabits habits)
 {
     public const long AutoCommitMs = 6_000;    // above the usual auto.commit.interval.ms
 
-    private const long FirstQuietMs = 2_000;
+    private const long FirstQuietMs = 6_000;
     private const long CalmQuietMs = 1_000;
     private const long QuietMinMs = 300;
     private const long QuietMaxMs = 1_500;
@@ -20,12 +20,12 @@ internal sealed class RunEnding(TestOptions options, ServiceHabits habits)
     /// <summary>A service that has not progressed for this time is stuck.</summary>
     public long StuckMs => habits.IsKnown
         ? Math.Max(options.TimeoutMs, 2 * (habits.PauseMs + habits.CommitDelayMs))
-        : options.TimeoutMs + (2 * AutoCommitMs);
+        : options.TimeoutMs + (2 * (habits.PauseMs + AutoCommitMs));
 
-    /// <summary>Whether a run without faults is over.</summary>
+    /// <summary>Whether a run without faults is over, or a fault's call will not come any more.</summary>
     public bool IsCalmOver(RunState state)
     {
-        var quietMs = habits.IsKnown ? Math.Max(CalmQuietMs, 2 * habits.PauseMs) : FirstQuietMs;
+        var quietMs = Math.Max(habits.IsKnown ? CalmQuietMs : FirstQuietMs, 2 * habits.PauseMs);
 
         // Kafka Streams commits every 30 s by default, and only then writes the results in its caches.
         var commitMs = habits.IsKnown ? habits.CommitDelayMs + CommitSlackMs : AutoCommitMs;

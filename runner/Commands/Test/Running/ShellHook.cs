@@ -30,6 +30,7 @@ internal static class ShellHook
             return null;
         }
         var how = code is null ? $"has not ended in {CallWords.Time(limitMs)}" : $"exited with code {code}";
-        return string.Join("\n  ", log.Last(LinesMax).Prepend($"The command of {flag} {how}."));
+        var printed = log.Last(LinesMax).DefaultIfEmpty($"It has printed nothing: {line}");
+        return string.Join("\n  ", printed.Prepend($"The command of {flag} {how}."));
     }
 }

@@ -131,7 +131,7 @@ internal sealed class TrialRun(
                 continue;
             }
             var isStuck = events.Now.MsSince(events.ProgressedAt) > _ending.StuckMs;
-            var mayPass = expected is null ? _ending.IsCalmOver(state) : _ending.MayPass(state);
+            var mayPass = MayPass(state, faults);
             var isLast = isStuck || (mayPass && _ending.IsHopeless(state));
             var isNew = !(judgedAt > events.ActiveAt)
                 || (finding?.Kind == FindingKind.Check && events.Now.MsSince(judgedAt.Value) > CheckAgainMs);
@@ -150,6 +150,13 @@ internal sealed class TrialRun(
             }
         }
     }
+
+    /// <summary>
+    /// The call of a fault may follow a pause, so it gets the time of a run without faults.
+    /// </summary>
+    private bool MayPass(RunState state, FaultAimer faults) => expected is null
+        ? _ending.IsCalmOver(state)
+        : _ending.MayPass(state) && (faults.BegunCount == one.Faults.Count || _ending.IsCalmOver(state));
 
     private static RunState StateOf(Parts parts)
     {

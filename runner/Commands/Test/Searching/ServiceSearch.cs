@@ -57,7 +57,8 @@ internal sealed class ServiceSearch(TrialRunner runner, TestOutcome outcome, Act
         if (outcome.Faults.Count == 0)
         {
             throw CommandException.NothingRun(
-                "no fault has met its call, so the runs say nothing. Check --faults.");
+                $"no fault has met its call, so the runs say nothing. The calls of {_options.Name} differ "
+                    + "between runs; raise --runs, or --pause if it works long without a request.");
         }
     }
 
@@ -94,7 +95,8 @@ internal sealed class ServiceSearch(TrialRunner runner, TestOutcome outcome, Act
         if (_options.Compared.Except(baseline.Expected.Topics).FirstOrDefault() is { } unwritten)
         {
             throw CommandException.NothingRun(
-                $"--compare {unwritten}: {_options.Name} has written nothing to that topic.");
+                $"--compare {unwritten}: {_options.Name} has written nothing to that topic. If it writes "
+                    + "late, set --pause.");
         }
         if (baseline.Run.Outputs is [] && _options.Check is null)
         {
@@ -122,6 +124,7 @@ internal sealed class ServiceSearch(TrialRunner runner, TestOutcome outcome, Act
         var result = outcome.Compared.Count == 0 ? "passes --check" : $"writes {CallWords.List(written)}";
         tell($"Without faults, {_options.Name} {result}.");
         NameVaryingFields(baseline);
+        WarnOfStraySchemas();
         return (baseline, other);
     }
 
@@ -148,11 +151,29 @@ internal sealed class ServiceSearch(TrialRunner runner, TestOutcome outcome, Act
         }
         var warnings = baseline.Expected.Indistinct()
             .Select(static it => $"The records of {it} look all the same, so only their number is checked.");
+        Warn(warnings);
+    }
+
+    private void Warn(IEnumerable<string> warnings)
+    {
         foreach (var warning in warnings.Except(outcome.Warnings).ToList())
         {
             outcome.Warnings.Add(warning);
             tell($"warning: {warning}");
         }
+    }
+
+    /// <summary>A subject may also be named after a record, so this is no error.</summary>
+    private void WarnOfStraySchemas()
+    {
+        var topics = _options.Inputs.Select(static it => it.Topic).Concat(runner.Habits.Topics).ToList();
+        Warn(
+            from schema in _options.Schemas
+            where schema.Subject.EndsWith("-key", StringComparison.Ordinal)
+                || schema.Subject.EndsWith("-value", StringComparison.Ordinal)
+            let topic = schema.Subject[..schema.Subject.LastIndexOf('-')]
+            where !topics.Contains(topic) && !outcome.Compared.ContainsKey(topic)
+            select $"--schema {schema.Subject}: {topic} is no input, and {_options.Name} does not write it.");
     }
 
     /// <summary>

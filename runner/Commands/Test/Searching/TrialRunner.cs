@@ -14,7 +14,7 @@ internal sealed class TrialRunner(TestOptions options, CancellationToken stop)
 
     public IgnoredFields Fields { get; } = new(options.Ignored);
 
-    public ServiceHabits Habits { get; private set; } = new();
+    public ServiceHabits Habits { get; private set; } = new() { PauseMs = options.PauseMs };
 
     public string Progress => _latest is var (label, run) ? $"{label}: {run.Phase}" : "starting";
 

@@ -23,6 +23,9 @@ internal static class FaultNames
         ["slow"] = CallEffect.Slow,
     };
 
+    public static IReadOnlyList<CallEffect> OfRelays { get; } =
+        [CallEffect.DropConnections, CallEffect.Outage, CallEffect.Slow];
+
     /// <summary>The faults that this system cannot cause. Windows has no signals.</summary>
     public static IReadOnlyList<CallEffect> Impossible { get; } =
         OperatingSystem.IsWindows() ? [CallEffect.Deploy, CallEffect.Freeze] : [];

@@ -57,6 +57,9 @@ internal sealed record TestOptions
     /// <summary>A service that makes no progress for this time is stuck.</summary>
     public long TimeoutMs { get; init; } = 30_000;
 
+    /// <summary>The longest pause that the user has named.</summary>
+    public long PauseMs { get; init; }
+
     public IReadOnlySet<CallEffect> Effects { get; init; } = FaultNames.All.Values.ToHashSet();
 
     /// <summary>The number of lines in all inputs. They are numbered from 1, across the files.</summary>
