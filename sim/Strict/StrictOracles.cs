@@ -174,6 +174,7 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
         }
         _lookAt = world.Now.PlusMs(LookEveryMs);
         _time.Look();
+        _changes.Look();
         if (!IsOn)
         {
             return;

@@ -295,6 +295,7 @@ public sealed class ExpectedState
         if (AcknowledgedCount > 0)
         {
             Promises.Count(ClientPromiseRows.OfAllHistories.AsSpan(), ExcuseForAll);
+            Promises.Count("unsent-read");    // consumers also check this after damage
         }
         if (Transactions.All.Count > 0)
         {

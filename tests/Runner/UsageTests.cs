@@ -46,6 +46,7 @@ public sealed class UsageTests
     [InlineData("consume --topic t --property print.keys=true", "print.keys is unknown")]
     [InlineData("sim run", "--seed")]
     [InlineData("sim run --seed seven", "--seed 'seven' is neither a whole number")]
+    [InlineData("sim sweep --seeds 9..1", "--seeds '9..1' is neither a whole number")]
     [InlineData("sim run --seed 9..1", "--seed '9..1' is neither a whole number")]
     [InlineData("sim run --seed 1 --seconds 0", "--seconds '0' is not a whole number from 1 to 86400")]
     [InlineData("sim run --seed 1 --mode foo", "--mode 'foo' is not one of fixed, swarm, edge, damage.")]

@@ -11,7 +11,7 @@ internal static class ClientPromiseRows
     /// <summary>The rules that the final check applies to each history with records.</summary>
     public static ImmutableArray<string> OfAllHistories { get; } =
     [
-        "lost-write", "duplicate", "inconsistent-offsets", "aborted-read", "unsent-read", "order",
+        "lost-write", "duplicate", "inconsistent-offsets", "aborted-read", "order",
         "sent-twice", "unseen", "poll-skip", "int-poll-skip", "nonmonotonic-poll", "int-nonmonotonic-poll",
         "nonmonotonic-send", "int-nonmonotonic-send",
     ];

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
@@ -12,7 +13,8 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Passes the steps of one broker incarnation to the models of its coordinators. Each model starts from the
-/// state that its coordinator has loaded, which other oracles compare with the log.
+/// state that its coordinator has loaded, which other oracles compare with the log. A damaged log may give any
+/// state, so damage ends the model of that kind of coordinator.
 /// </summary>
 /// <param name="shard">The broker's main shard.</param>
 /// <param name="groupIds">The groups to check. Only super users may use them.</param>
@@ -28,6 +30,11 @@ internal sealed class CoordinatorModels(
     private readonly GroupCoordinatorModel _groups = new(shard, [.. groupIds.Except(streamsIds)]);
     private readonly StreamsCoordinatorModel _streams = new(shard, streamsIds);
     private readonly TransactionCoordinatorModel _transactions = new(shard, transactionalIds);
+
+    private bool AreGroupsIntact => shard.World.Damage.ExcuseForTopic(GroupCoordinator.Topic) == Excuse.None;
+
+    private bool AreTransactionsIntact =>
+        shard.World.Damage.ExcuseForTopic(TransactionCoordinator.Topic) == Excuse.None;
 
     /// <summary>Does nothing unless the plan is strict or has careless clients.</summary>
     public static void AddTo(World world, Plan plan)
@@ -48,48 +55,102 @@ internal sealed class CoordinatorModels(
 
     public void OnRequest(Exchange exchange, IRequest request)
     {
-        _groups.OnRequest(exchange, request);
-        _streams.OnRequest(exchange, request);
-        _transactions.OnRequest(exchange, request);
+        if (AreGroupsIntact)
+        {
+            _groups.OnRequest(exchange, request);
+            _streams.OnRequest(exchange, request);
+        }
+        if (AreTransactionsIntact)
+        {
+            _transactions.OnRequest(exchange, request);
+        }
     }
 
     public void OnHandled(Exchange exchange)
     {
-        _groups.OnHandled(exchange);
-        _streams.OnHandled(exchange);
+        if (JudgesGroups())
+        {
+            _groups.OnHandled(exchange);
+            _streams.OnHandled(exchange);
+        }
     }
 
     public void OnResponse(Exchange exchange, IResponse response)
     {
-        _groups.OnResponse(exchange, response);
-        _streams.OnResponse(exchange, response);
-        _transactions.OnResponse(exchange, response);
+        if (AreGroupsIntact)
+        {
+            _groups.OnResponse(exchange, response);
+            _streams.OnResponse(exchange, response);
+        }
+        if (AreTransactionsIntact)
+        {
+            _transactions.OnResponse(exchange, response);
+        }
     }
 
     public void OnLoaded(NodeContext node, GroupPartition groups)
     {
-        _groups.OnLoaded(node, groups);
-        _streams.OnLoaded(node, groups);
+        if (JudgesGroups())
+        {
+            _groups.OnLoaded(node, groups);
+            _streams.OnLoaded(node, groups);
+        }
     }
 
     public void OnStep(GroupPartition groups, GroupCause cause, string? group = null)
     {
-        _groups.OnStep(groups, cause, group);
-        _streams.OnStep(groups, cause, group);
+        if (JudgesGroups())
+        {
+            _groups.OnStep(groups, cause, group);
+            _streams.OnStep(groups, cause, group);
+        }
     }
 
     public void OnWrite(GroupPartition groups, IReadOnlyList<GroupRecord> records, ProducerStamp producer)
     {
-        _groups.OnWrite(groups, records, producer);
-        _streams.OnWrite(groups, records, producer);
+        if (JudgesGroups())
+        {
+            _groups.OnWrite(groups, records, producer);
+            _streams.OnWrite(groups, records, producer);
+        }
     }
 
-    public void OnLoaded(NodeContext node, TransactionPartition transactions, Instant began) =>
-        _transactions.OnLoaded(node, transactions, began);
+    public void OnLoaded(NodeContext node, TransactionPartition transactions, Instant began)
+    {
+        if (JudgesTransactions())
+        {
+            _transactions.OnLoaded(node, transactions, began);
+        }
+    }
 
-    public void OnCleanup(TransactionPartition transactions, bool isOfTimeouts) =>
-        _transactions.OnCleanup(transactions, isOfTimeouts);
+    public void OnCleanup(TransactionPartition transactions, bool isOfTimeouts)
+    {
+        if (JudgesTransactions())
+        {
+            _transactions.OnCleanup(transactions, isOfTimeouts);
+        }
+    }
 
-    public void OnWrite(TransactionPartition transactions, string id, TransactionEntry? entry) =>
-        _transactions.OnWrite(transactions, id, entry);
+    public void OnWrite(TransactionPartition transactions, string id, TransactionEntry? entry)
+    {
+        if (JudgesTransactions())
+        {
+            _transactions.OnWrite(transactions, id, entry);
+        }
+    }
+
+    private bool JudgesGroups() => Judges(AreGroupsIntact, [ModelGroup.Contract, ModelGroup.Timing]);
+
+    private bool JudgesTransactions() =>
+        Judges(AreTransactionsIntact, [TransactionalIdModel.Contract, TransactionalIdModel.Timing]);
+
+    /// <summary>Counts an excused step. The models count the steps that they judge.</summary>
+    private bool Judges(bool isIntact, ReadOnlySpan<string> promises)
+    {
+        if (!isIntact)
+        {
+            shard.World.Promises.Count(promises, Excuse.Damage);
+        }
+        return isIntact;
+    }
 }

@@ -44,9 +44,7 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
             LogWentOffline log when !world.Node(node).HasHurtDisk => $"{log.Partition} goes offline",
             _ => null,
         };
-        if ((words is not null || _samples.IsDue())
-            && world.Promises.Judges(PromiseId, world.Damage.ExcuseForAll.Or(disturbances.ExcuseSince(time)))
-            && words is not null)
+        if (words is not null && Judges(time))
         {
             world.Fail(new BrokenPromise(PromiseId, $"{words}, which no fault or operator explains"), node);
         }
@@ -55,6 +53,18 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
             _changedAt[began.Partition] = time;
         }
     }
+
+    /// <summary>Counts the times without a change, because a quiet cluster has few events.</summary>
+    public void Look()
+    {
+        if (_samples.IsDue())
+        {
+            Judges(cluster.World.Now);
+        }
+    }
+
+    private bool Judges(Instant time) => cluster.World.Promises.Judges(
+        PromiseId, cluster.World.Damage.ExcuseForAll.Or(disturbances.ExcuseSince(time)));
 
     /// <summary>
     /// A broker that lags with its metadata learns late that an operator has unregistered it.

@@ -2,7 +2,6 @@ using Testbed.Foundation;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Metadata;
 using Testbed.Node.Requests;
-using Testbed.Sim.Oracles;
 using Testbed.Wire;
 
 namespace Testbed.Sim;
@@ -33,15 +32,10 @@ internal sealed class SimTrace(SimShard shard) : ITrace, ICallWatcher, IDecision
 
     public void OnDecided(ControllerStep step) => Strict?.OnDecided(shard.Id.Node, step);
 
-    /// <summary>Null once a coordinator's log is damaged, because it may then load any state.</summary>
     public ICoordinatorWatcher? Coordinators =>
-        shard.World.Trace.NewCoordinatorWatcher is { } create && shard.IsAlive && AreLogsIntact
+        shard.World.Trace.NewCoordinatorWatcher is { } create && shard.IsAlive
             ? field ??= create(shard)
             : null;
-
-    private bool AreLogsIntact =>
-        shard.World.Damage.ExcuseForTopic(GroupCoordinator.Topic) == Excuse.None
-        && shard.World.Damage.ExcuseForTopic(TransactionCoordinator.Topic) == Excuse.None;
 
     public void Emit<T>(in T happened)
         where T : struct, ITraceEvent

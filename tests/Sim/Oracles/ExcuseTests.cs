@@ -122,6 +122,23 @@ public sealed class ExcuseTests
         Assert.NotNull(world.Trace.NewCoordinatorWatcher);
     }
 
+    [Theory]
+    [InlineData("__consumer_offsets", false)]
+    [InlineData("__transaction_state", true)]
+    public void Damage_to_the_log_of_a_coordinator_excuses_only_its_model(string topic, bool judgesGroups)
+    {
+        var plan = SmallPlan.With() with { IsStrict = true };
+        var member = new GroupMemberPlan { Id = 501, Topic = History.Topic, Group = "readers" };
+        var run = new PlanRun(plan with { Clients = [.. plan.Clients, member] });
+        var disk = run.World.Node(new NodeId(SmallPlan.Broker)).Disks[0];
+        run.World.Damage.Add(disk, run.World.Now, DamageKind.OneBit, $"{topic}-0/00000000000000000000.log");
+
+        Assert.Null(run.Run().Violation);
+
+        Assert.Equal(judgesGroups, run.World.Promises.Of(ModelGroup.Contract) > 0);
+        Assert.Equal(judgesGroups, run.World.Promises.Of(ModelGroup.Contract, Excuse.Damage) == 0);
+    }
+
     private static Plan WithTinyWrites(long pauseMsMax, int burstRecords)
     {
         var producer = new ProducerPlan

@@ -31,7 +31,8 @@ internal static class SeedFlag
         var text = result.Tokens[0].Value;
         if (!SeedRange.TryParse(text, out _))
         {
-            result.AddError($"--seed '{text}' is neither a whole number from 0 nor a range such as 1..200.");
+            var flag = result.IdentifierToken?.Value ?? result.Option.Name;
+            result.AddError($"{flag} '{text}' is neither a whole number from 0 nor a range such as 1..200.");
         }
     }
 }

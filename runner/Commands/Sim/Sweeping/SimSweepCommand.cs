@@ -68,8 +68,8 @@ internal sealed class SimSweepCommand
         var command = new Command(
             "sweep",
             "Simulates many seeds in worker processes. Prints and saves each failure and continues. Prints a "
-                + "summary at the end, also after Ctrl-C. Exit code 1 if a seed failed or an expected rare "
-                + "branch was not reached.")
+                + "summary at the end, also after Ctrl-C. Exit code 1 if a seed failed, an expected rare "
+                + "branch was not reached, or a promise was hardly ever judged.")
         {
             flags._seeds,
             flags._plans,

@@ -82,7 +82,8 @@ internal static class SweepSummary
         if (all.Judged + all.Excused.Count > 0)
         {
             yield return $"timing was checked for {Percent(all.JudgedShare)} of the workload's time "
-                + $"({Percent(all.ShareOf(ofClusters))} with several nodes)"
+                + $"({Percent(all.ShareOf(ofClusters))} in plans with several nodes, "
+                + $"{Percent(all.ShareOf(all.Judged - ofClusters))} with one)"
                 + (all.Excused.Count > 0 ? $"; excuses: {Excuses(all)}" : "");
         }
     }
@@ -130,7 +131,7 @@ internal static class SweepSummary
     }
 
     private static string Percent(double share) =>
-        string.Create(CultureInfo.InvariantCulture, $"{100 * share:F0} %");
+        share is > 0 and < 0.01 ? "<1 %" : string.Create(CultureInfo.InvariantCulture, $"{100 * share:F0} %");
 
     private static string Text(long count) => count.ToString(CultureInfo.InvariantCulture);
 }
