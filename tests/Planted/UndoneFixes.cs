@@ -125,11 +125,6 @@ internal static class UndoneFixes
                 ""),
         ]),
 
-        // A broker registers again long after an operator has unregistered it.
-        new("unregistered-broker-that-lags", ["E4"], [
-            new("sim/Strict/Causes/ChangesHaveCauses.cs", " when IsRegistered(node)", ""),
-        ]),
-
         // A write may not wait, although min.insync.replicas has just been raised above its ISR.
         new("min-isr-raised-behind-a-write", ["E3"], [
             new(

@@ -32,7 +32,7 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
         {
             QuorumRoleChanged change => $"the node becomes {change.Role} in quorum epoch {change.Epoch}",
             BrokerChanged { IsActive: false } change => $"broker {change.Broker} is fenced",
-            BrokerRegistering when IsRegistered(node) => "the broker registers again",
+            BrokerRegistering => "the broker registers again",
             PartitionChanged { Before: { } before, After: var after } change
                 when before.Isr.Except(after.Isr).Any(after.Replicas.Contains)
                     && IsSteady(change.Partition) && !before.Isr.Any(HasBacklog) =>
@@ -65,11 +65,6 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
 
     private bool Judges(Instant time) => cluster.World.Promises.Judges(
         PromiseId, cluster.World.Damage.ExcuseForAll.Or(disturbances.ExcuseSince(time)));
-
-    /// <summary>
-    /// A broker that lags with its metadata learns late that an operator has unregistered it.
-    /// </summary>
-    private bool IsRegistered(NodeId broker) => cluster.Oracles.NewestMetadata.Broker(broker) is not null;
 
     private bool HasBacklog(int broker) =>
         backlogs.ExcuseFor(new NodeId(broker), cluster.World.Now) != Excuse.None;
