@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Testbed.Runner;
 
@@ -55,6 +56,7 @@ internal static class ImageScripts
         }
     }
 
+    [SupportedOSPlatform("linux")]
     [DllImport("libc")]
     private static extern int execvp(nint file, nint[] arguments);
 }

@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.IO;
 using System.Linq;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Threading.Tasks;
 using Testbed.Testing;
 
@@ -91,6 +92,10 @@ internal sealed class GuardedProcess : IDisposable
     /// <summary>Sends TERM, STOP, CONT or KILL to the process and its children. Not for Windows.</summary>
     public void Signal(string name)
     {
+        if (OperatingSystem.IsWindows())
+        {
+            throw new PlatformNotSupportedException("Windows has no signals");
+        }
         var number = name switch
         {
             "TERM" => 15,
@@ -153,6 +158,7 @@ internal sealed class GuardedProcess : IDisposable
         return _process.ExitCode;
     }
 
+    [UnsupportedOSPlatform("windows")]
     [DllImport("libc")]
     private static extern int kill(int process, int signal);
 }
