@@ -13,8 +13,8 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Passes the steps of one broker incarnation to the models of its coordinators. Each model starts from the
-/// state that its coordinator has loaded, which other oracles compare with the log. A damaged log may give any
-/// state, so damage ends the model of that kind of coordinator.
+/// state that its coordinator has loaded, which other oracles compare with the log. A damaged log may give
+/// any state, so damage ends the model of that kind of coordinator.
 /// </summary>
 /// <param name="shard">The broker's main shard.</param>
 /// <param name="groupIds">The groups to check. Only super users may use them.</param>
