@@ -71,6 +71,9 @@ public sealed class Node
         init => _context.HostTroubles = value;
     }
 
+    /// <summary>The store of remote.log.storage.url, which the host of a broker opens.</summary>
+    internal IObjectStore? Store { get; init; }
+
     private string? Unserved => UnservedData.OfFeatures(Metadata.Image);
 
     /// <summary>Describes the node's state. The time is proportional to its replicas and offsets.</summary>

@@ -42,6 +42,7 @@ public static class NodeSettingsReader
         var advertised = reader.Read("advertised.listeners");
         var own = new OwnController(controllers, roles.TakeControllers(advertised));
         CheckIdentity(values, errors);
+        StoreUrl.Check(values, warnings, errors);
         if (DirectorySettings.CordonProblem(values.LogDirectories, values.Text(Setting.Log.CordonedDirs.Name))
             is { } mistake)
         {

@@ -13,6 +13,7 @@ internal static class Setting
         var list = new SettingList(areAllDynamic: false);
         Log = new(list);
         Replica = new(list);
+        Tier = new(list);
         Controller = new(list);
         Group = new(list);
         Transaction = new(list);
@@ -29,7 +30,7 @@ internal static class Setting
 
         list = new SettingList(areAllDynamic: true);
         Topic = new(list);
-        TopicTable = list.ToTable(IgnoredStorageSettings.OfTopics);
+        TopicTable = list.ToTable();
 
         list = new SettingList(areAllDynamic: true);
         StreamsOverride = new(list);
@@ -45,6 +46,8 @@ internal static class Setting
     public static LogDeclarations Log { get; }
 
     public static ReplicaDeclarations Replica { get; }
+
+    public static TierDeclarations Tier { get; }
 
     public static ControllerDeclarations Controller { get; }
 

@@ -60,6 +60,16 @@ internal sealed class TopicDeclarations(SettingList list)
         .List("leader.replication.throttled.replicas", "")
         .Text("Replicas whose copying is limited at the leader, as PARTITION:BROKER pairs, or * for all.");
 
+    public Setting<long> LocalRetentionBytes { get; } = list.Long("local.retention.bytes", -2).AtLeast(-2)
+        .Inherits("log.local.retention.bytes")
+        .Text("Bytes of a partition that stay on local disks after they were copied to remote storage. "
+            + "-2 is the value of retention.bytes.");
+
+    public Setting<long> LocalRetentionMs { get; } = list.Long("local.retention.ms", -2).AtLeast(-2)
+        .Inherits("log.local.retention.ms")
+        .Text("Time for which records stay on local disks after they were copied to remote storage, in "
+            + "milliseconds. -2 is the value of retention.ms.");
+
     public Setting<long> MaxCompactionLagMs { get; } = list.Long("max.compaction.lag.ms", long.MaxValue)
         .AtLeast(1).Inherits("log.cleaner.max.compaction.lag.ms")
         .Text("Longest time that a record can wait for compaction, in milliseconds.");
@@ -101,6 +111,16 @@ internal sealed class TopicDeclarations(SettingList list)
 
     public Setting<bool> Preallocate { get; } = list.Boolean("preallocate", false).Inherits("log.preallocate")
         .Text("Reserves the space on disk when a segment is created.");
+
+    public Setting<bool> RemoteLogCopyDisable { get; } = list.Boolean("remote.log.copy.disable", false)
+        .Text("Copies no more records to remote storage. Records that are there can still be read.");
+
+    public Setting<bool> RemoteLogDeleteOnDisable { get; } = list
+        .Boolean("remote.log.delete.on.disable", false)
+        .Text("Deletes the records on remote storage when remote.storage.enable is switched off.");
+
+    public Setting<bool> RemoteStorageEnable { get; } = list.Boolean("remote.storage.enable", false)
+        .Text("Keeps old records of the topic on remote storage.");
 
     public Setting<long> RetentionBytes { get; } = list.Long("retention.bytes", -1)
         .Inherits("log.retention.bytes")

@@ -9,56 +9,28 @@ internal static class IgnoredStorageSettings
         LocalLogs(list);
     }
 
-    public static void OfTopics(SettingList list)
-    {
-        list.Long("local.retention.bytes", -2).AtLeast(-2).Inherits("log.local.retention.bytes")
-            .Text("Bytes of a partition that stay on local disks after they were copied to remote storage. "
-                + "-2 is the value of retention.bytes.");
-        list.Long("local.retention.ms", -2).AtLeast(-2).Inherits("log.local.retention.ms")
-            .Text("Time for which records stay on local disks after they were copied to remote storage, in "
-                + "milliseconds. -2 is the value of retention.ms.");
-        list.Boolean("remote.log.copy.disable", false)
-            .Text("Copies no more records to remote storage. Records that are there can still be read.");
-        list.Boolean("remote.log.delete.on.disable", false)
-            .Text("Deletes the records on remote storage when remote.storage.enable is switched off.");
-        list.Boolean("remote.storage.enable", false)
-            .Text("Keeps old records of the topic on remote storage.");
-    }
-
     private static void RemoteLogs(SettingList list)
     {
         list.Boolean("follower.fetch.last.tiered.offset.enable", false).Dynamic()
             .Text("Lets a new follower start after the records that are on remote storage.");
-        list.Long("log.local.retention.bytes", -2).AtLeast(-2).Dynamic()
-            .Text("Default of local.retention.bytes for topics.");
-        list.Long("log.local.retention.ms", -2).AtLeast(-2).Dynamic()
-            .Text("Default of local.retention.ms for topics.");
         list.Int("remote.fetch.max.wait.ms", 500).AtLeast(1).Dynamic()
             .Text("Longest time that a fetch waits for remote storage, in milliseconds.");
         list.Long("remote.list.offsets.request.timeout.ms", 30_000).AtLeast(1).Dynamic()
             .Text("Longest time that a search for an offset waits for remote storage, in milliseconds.");
         list.Long("remote.log.index.file.cache.total.size.bytes", 1_073_741_824).AtLeast(1).Dynamic()
             .Text("Space on local disks for indexes from remote storage, in bytes.");
-        list.Int("remote.log.manager.copier.thread.pool.size", 10).AtLeast(1).Dynamic()
-            .Text("Number of threads that copy segments to remote storage.");
-        list.Long("remote.log.manager.copy.max.bytes.per.second", long.MaxValue).AtLeast(1).Dynamic()
-            .Text("Most bytes a second that are copied to remote storage.");
         list.Int("remote.log.manager.copy.quota.window.num", 11).AtLeast(1)
             .Text("Number of time windows over which copying to remote storage is measured.");
         list.Int("remote.log.manager.copy.quota.window.size.seconds", 1).AtLeast(1)
             .Text("Length of each window, in seconds, for measuring copies to remote storage.");
         list.Int("remote.log.manager.expiration.thread.pool.size", 10).AtLeast(1).Dynamic()
             .Text("Number of threads that delete expired segments from remote storage.");
-        list.Long("remote.log.manager.fetch.max.bytes.per.second", long.MaxValue).AtLeast(1).Dynamic()
-            .Text("Most bytes a second that are read from remote storage.");
         list.Int("remote.log.manager.fetch.quota.window.num", 11).AtLeast(1)
             .Text("Number of time windows over which reading from remote storage is measured.");
         list.Int("remote.log.manager.fetch.quota.window.size.seconds", 1).AtLeast(1)
             .Text("Length of each window, in seconds, for measuring reads from remote storage.");
         list.Int("remote.log.manager.follower.thread.pool.size", 2).AtLeast(1).Dynamic()
             .Text("Number of threads that do the work of followers for remote storage.");
-        list.Long("remote.log.manager.task.interval.ms", 30_000).AtLeast(1)
-            .Text("Time between two searches for work on remote storage, in milliseconds.");
         list.Int("remote.log.manager.thread.pool.size", 2).AtLeast(1)
             .Text("Number of threads that plan the work on remote storage.");
         list.Int("remote.log.metadata.custom.metadata.max.bytes", 128).AtLeast(0)
