@@ -83,6 +83,24 @@ internal sealed class Knobs(IKnobChoice choice)
 
     public int LogsFlushedAtOnce { get; } = choice.Of(16, 1, 3);
 
+    // Tiered storage
+
+    /// <summary>A fetch downloads the batches of a remote segment in blocks of at most this size.</summary>
+    public int TierBlockBytes { get; } = choice.Of(2 * MiB, 1, KiB);
+
+    public int TierBlocksAhead { get; } = choice.Of(4, 0, 2);
+
+    /// <summary>An upper bound for the downloaded blocks and indexes in memory.</summary>
+    public int TierCacheBytes { get; } = choice.Of(256 * MiB, 4 * KiB, 32 * KiB);
+
+    public int TierPartBytes { get; } = choice.Of(8 * MiB, 512, 4 * KiB);
+
+    /// <summary>A leader writes a manifest after at most this many uploads.</summary>
+    public int TierUploadsPerTurn { get; } = choice.Of(16, 1, 3);
+
+    /// <summary>The time between two searches for the objects that late requests have left.</summary>
+    public int TierSweepMs { get; } = choice.Of(3_600_000, 1_000, 3_000);
+
     // Requests and connections
 
     public int RequestsPerTurn { get; } = choice.Of(Limits.RequestsPerTurn, 1, 2);

@@ -51,6 +51,15 @@ public sealed record LogSettings(int SegmentBytes, int IndexIntervalBytes, bool 
     /// <summary>retention.bytes: the log size above which segments are deleted. -1 is unlimited.</summary>
     public long RetentionBytes { get; init; } = -1;
 
+    /// <summary>remote.storage.enable: a segment stays until it is in the object store.</summary>
+    internal bool IsTiered { get; init; }
+
+    /// <summary>local.retention.ms: like <see cref="RetentionMs"/>, for uploaded segments.</summary>
+    internal long LocalRetentionMs { get; init; } = -1;
+
+    /// <summary>local.retention.bytes: like <see cref="RetentionBytes"/>, for uploaded segments.</summary>
+    internal long LocalRetentionBytes { get; init; } = -1;
+
     /// <summary>min.compaction.lag.ms: younger records are not compacted.</summary>
     public long MinCompactionLagMs { get; init; }
 

@@ -109,6 +109,7 @@ internal sealed class BrokerServer(NodeContext node)
         new IsrReports(node, controller).Start();
         _logs = new LogManager(node, storage.Directories);
         _logs.Start();
+        node.Tiers.Start(node.Self);
         foreach (var directory in storage.All)
         {
             directory.Room.Checked = OnDiskChecked;
@@ -140,6 +141,7 @@ internal sealed class BrokerServer(NodeContext node)
             }
             _server!.Stop();
             _parts!.Stop();
+            node.Tiers.Stop();
             await _partitions!.StopCopying();
             await _logs.Stop(quorum);
         }

@@ -31,7 +31,11 @@ internal sealed class ControllerServer(NodeContext node)
     /// <summary>Creates the controller, registers its handlers and starts serving requests.</summary>
     public ActiveController Start(MetadataQuorum quorum, BrokerIdentity self)
     {
-        var settings = QuorumRoles.ControllerOf(node.Settings, self) with { Knobs = node.Shard.Knobs };
+        var settings = QuorumRoles.ControllerOf(node.Settings, self) with
+        {
+            Knobs = node.Shard.Knobs,
+            IsVoter = id => quorum.Voters.Find(id) is not null,
+        };
         var controller = new ActiveController(node.Shard, self, settings, node.Metadata, quorum);
         var values = node.Settings.Values;
         if (values.Get(Setting.Controller.AutoLeaderRebalanceEnable))

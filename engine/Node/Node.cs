@@ -12,6 +12,7 @@ using Testbed.Node.Registry;
 using Testbed.Node.Replication;
 using Testbed.Node.Requests;
 using Testbed.Node.Settings;
+using Testbed.Node.Tiers;
 
 namespace Testbed.Node;
 
@@ -74,6 +75,8 @@ public sealed class Node
     /// <summary>The store of remote.log.storage.url, which the host of a broker opens.</summary>
     internal IObjectStore? Store { get; init; }
 
+    internal TieredStorage Tiers => _context.Tiers;
+
     private string? Unserved => UnservedData.OfFeatures(Metadata.Image);
 
     /// <summary>Describes the node's state. The time is proportional to its replicas and offsets.</summary>
@@ -98,7 +101,7 @@ public sealed class Node
             : Metadata.Image.AppliedEnd == Offset.Zero ? "it is catching up with the metadata log"
             : null,
         ConnectionCount = (_broker?.ConnectionCount ?? 0) + (_controller?.ConnectionCount ?? 0),
-        Replicas = isComplete ? [.. Partitions.All.Select(ReplicaStatus.Of)] : [],
+        Replicas = isComplete ? [.. Partitions.All.Select(StatusOf)] : [],
         Directories = [.. Directories.Select(DirectoryStatus.Of)],
         Groups = isComplete && _broker is not null ? [.. _broker.Groups.Select(GroupStatus.Of)] : [],
         Troubles = [.. _context.Troubles, .. _broker?.Troubles ?? []],
@@ -112,7 +115,7 @@ public sealed class Node
     /// </summary>
     internal async EngineTask<NodeStatus> DescribeInTurns()
     {
-        var replicas = await _context.Shard.ConvertInTurns([.. Partitions.All], ReplicaStatus.Of);
+        var replicas = await _context.Shard.ConvertInTurns([.. Partitions.All], StatusOf);
         var groups = await _context.Shard.ConvertInTurns([.. _broker?.Groups ?? []], GroupStatus.Of);
         return Describe(isComplete: false) with
         {
@@ -139,6 +142,10 @@ public sealed class Node
     public async EngineTask<BootOutcome> Boot()
     {
         _context.Bounds.ReportLowered(_context.Settings.Values);
+        if (_broker is not null && Store is not null)
+        {
+            _context.UseStore(Store);
+        }
         var storage = new NodeStorage(_context);
         if (await storage.Open() is { } problem)
         {
@@ -238,4 +245,6 @@ public sealed class Node
                 RestError.NotServing,
                 $"Node {_context.Settings.NodeId} does not serve the registry, because "
                     + $"{Describe(isComplete: false).NotReady ?? "it is no broker"}.");
+
+    private ReplicaStatus StatusOf(Partition partition) => ReplicaStatus.Of(partition, Tiers.Of(partition));
 }

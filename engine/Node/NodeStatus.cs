@@ -7,6 +7,7 @@ using Testbed.Node.Groups;
 using Testbed.Node.Replication;
 using Testbed.Node.Requests;
 using Testbed.Node.Shares;
+using Testbed.Node.Tiers;
 
 namespace Testbed.Node;
 
@@ -68,9 +69,18 @@ public readonly record struct ReplicaStatus(
     /// <summary>The most records that a follower lacks, of those that have fetched in this epoch.</summary>
     public long FollowerLag { get; private init; }
 
-    internal static ReplicaStatus Of(Partition it) =>
+    /// <summary>The bytes in the object store; null except on the leader of a tiered partition.</summary>
+    internal long? RemoteBytes { get; private init; }
+
+    /// <summary>The offsets of a tiered partition that are not uploaded yet.</summary>
+    internal long? UploadLag { get; private init; }
+
+    internal static ReplicaStatus Of(Partition it, TierLeader? tier) =>
         new(it.Name, it.IsLeader, it.Log.IsOffline, it.Log.SizeBytes, it.Log.StartOffset, it.Log.WrittenEnd)
         {
+            Start = tier?.Confirmed is null ? it.Log.StartOffset : tier.Start,
+            RemoteBytes = tier?.Confirmed?.SizeBytes,
+            UploadLag = it.Log.WrittenEnd - tier?.Confirmed?.End,
             HighWatermark = it.HighWatermark,
             LastStableOffset = it.LastStableOffset,
             IsUnderMinIsr = it.IsLeader && !it.HasEnoughInSync,

@@ -12,6 +12,9 @@ internal sealed class LogRetention(IShard shard, PartitionLog log)
     private readonly SegmentTimes _times = new(shard, log.Store, log.Loader);
     private readonly SegmentFiles _files = new(log.Store);
 
+    /// <summary>True to apply the local limits of a tiered log to its uploaded segments.</summary>
+    public bool IsLocal { get; init; }
+
     /// <summary>Returns the number of deleted segments. A disk failure takes the log offline.</summary>
     public async EngineTask<int> Run(Offset highWatermark, long nowMs)
     {
@@ -75,17 +78,7 @@ internal sealed class LogRetention(IShard shard, PartitionLog log)
     {
         while (true)
         {
-            var settings = log.Settings;
-            var verdict = Retention.Decide(_times.Known(), new RetentionRule
-            {
-                DeletesByPolicy = settings.IsDeleted,
-                RetentionMs = settings.RetentionMs,
-                RetentionBytes = settings.RetentionBytes,
-                LogStart = log.StartOffset,
-                HighWatermark = highWatermark,
-                NowMs = nowMs,
-                IsDiskFull = log.LogDir.Room.IsFull,
-            });
+            var verdict = Retention.Decide(_times.Known(), RuleOf(highWatermark, nowMs));
             var next = verdict.DeletableCount;
             if (next == _store.Segments.Count
                 || _store.Segments[next].MaxTimestampMs is not null
@@ -94,6 +87,13 @@ internal sealed class LogRetention(IShard shard, PartitionLog log)
                 return verdict;
             }
         }
+    }
+
+    /// <summary>The replicas of a tiered log delete only below the start that their leader sets.</summary>
+    private RetentionRule RuleOf(Offset highWatermark, long nowMs)
+    {
+        var rule = RetentionRule.Of(log, highWatermark, nowMs, IsLocal);
+        return log.Settings.IsTiered == IsLocal ? rule : rule with { DeletesByPolicy = false };
     }
 
     private async EngineTask<IoStatus> DeleteOldest()

@@ -41,7 +41,7 @@ public static class Retention
         {
             return false;
         }
-        if ((!isActive || rule.IsDiskFull) && upperBound <= rule.LogStart)
+        if ((!isActive || rule.DeletesEmptiedActive) && upperBound <= rule.LogStart)
         {
             return true;
         }
@@ -95,8 +95,20 @@ public readonly record struct RetentionRule
     /// <summary>The wall clock, in milliseconds since 1970.</summary>
     public required long NowMs { get; init; }
 
-    /// <summary>Whether the active segment goes too, once DeleteRecords has deleted its records.</summary>
-    internal bool IsDiskFull { get; init; }
+    /// <summary>Whether the active segment goes too, once its records are below the start.</summary>
+    internal bool DeletesEmptiedActive { get; init; }
+
+    /// <summary>Returns the limits of the whole log, or those of the local part of a tiered log.</summary>
+    internal static RetentionRule Of(PartitionLog log, Offset committed, long nowMs, bool isLocal) => new()
+    {
+        DeletesByPolicy = isLocal || log.Settings.IsDeleted,
+        RetentionMs = isLocal ? log.Settings.LocalRetentionMs : log.Settings.RetentionMs,
+        RetentionBytes = isLocal ? log.Settings.LocalRetentionBytes : log.Settings.RetentionBytes,
+        LogStart = log.StartOffset,
+        HighWatermark = committed,
+        NowMs = nowMs,
+        DeletesEmptiedActive = log.LogDir.Room.IsFull || log.Settings.IsTiered,
+    };
 }
 
 /// <summary>The decision of <see cref="Retention"/> for one log.</summary>

@@ -29,15 +29,7 @@ public sealed class AbortedTransactionIndex
     /// <summary>The file content. Valid until the next change.</summary>
     public ReadOnlyMemory<byte> Bytes => _entries.Bytes;
 
-    public AbortedTransaction At(int index)
-    {
-        var entry = _entries[index];
-        return new AbortedTransaction(
-            new ProducerId(BinaryPrimitives.ReadInt64BigEndian(entry[2..])),
-            OffsetOf(entry[10..]),
-            OffsetOf(entry[18..]),
-            OffsetOf(entry[26..]));
-    }
+    public AbortedTransaction At(int index) => Read(_entries[index]);
 
     public List<AbortedTransaction> ToList()
     {
@@ -114,6 +106,12 @@ public sealed class AbortedTransactionIndex
         problem = index.ProblemWith(segmentBase);
         return problem.Length == 0 ? index : null;
     }
+
+    internal static AbortedTransaction Read(ReadOnlySpan<byte> entry) => new(
+        new ProducerId(BinaryPrimitives.ReadInt64BigEndian(entry[2..])),
+        OffsetOf(entry[10..]),
+        OffsetOf(entry[18..]),
+        OffsetOf(entry[26..]));
 
     /// <summary>Returns the transaction whose marker has this offset, or null.</summary>
     internal AbortedTransaction? EndedAt(Offset marker) =>

@@ -1,7 +1,5 @@
 using System;
-using Testbed.Compression;
 using Testbed.Foundation;
-using Testbed.Wire.Records;
 
 namespace Testbed.Log;
 
@@ -79,26 +77,6 @@ internal sealed class LatestInSegment(
     }
 
     /// <summary>Returns the largest timestamp of the batch's records in range; -1 for a bad CRC.</summary>
-    private long Latest(ReadOnlyMemory<byte> bytes, Offset start, Offset bound)
-    {
-        if (!BatchCheck.IsBatch(bytes.Span))
-        {
-            return -1;
-        }
-        var batch = new RecordBatch(bytes.Span);
-        var scratch = new ByteBuffer(shard.Buffers);
-        var latestMs = -1L;
-        var records = new StreamedRecordReader(batch, scratch);
-        while (records.TryRead(out var record))
-        {
-            var offset = new Offset(batch.OffsetOf(record));
-            if (offset >= start && offset < bound)
-            {
-                latestMs = Math.Max(latestMs, batch.TimestampOf(record));
-            }
-        }
-        records.Dispose();
-        scratch.Release();
-        return latestMs;
-    }
+    private long Latest(ReadOnlyMemory<byte> bytes, Offset start, Offset bound) =>
+        BatchCheck.IsBatch(bytes.Span) ? new BatchTimes(shard.Buffers, start, bound).Latest(bytes.Span) : -1;
 }

@@ -1,7 +1,4 @@
-using System;
-using Testbed.Compression;
 using Testbed.Foundation;
-using Testbed.Wire.Records;
 
 namespace Testbed.Log;
 
@@ -179,31 +176,11 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
     {
         var bytes = shard.Buffers.Rent(size);
         var read = await store.Disk.Read(segment.File!, position, bytes.Memory[..size]);
+        var times = new BatchTimes(shard.Buffers, wanted.Start, wanted.Bound);
         var found = read.IsOk && read.Count == size && BatchCheck.IsBatch(bytes.Span[..size])
-            ? new TimeSearchResult(IoStatus.Ok, Search(bytes.Span[..size], wanted))
+            ? new TimeSearchResult(IoStatus.Ok, times.First(bytes.Span[..size], wanted.TimestampMs))
             : new TimeSearchResult(read.IsOk ? IoStatus.Failed : read.Status, null);
         bytes.Release();
-        return found;
-    }
-
-    private TimestampedOffset? Search(ReadOnlySpan<byte> bytes, Wanted wanted)
-    {
-        var batch = new RecordBatch(bytes);
-        var epoch = new LeaderEpoch(batch.PartitionLeaderEpoch);
-        var scratch = new ByteBuffer(shard.Buffers);
-        TimestampedOffset? found = null;
-        var records = new StreamedRecordReader(batch, scratch);
-        while (found is null && records.TryRead(out var record))
-        {
-            var offset = new Offset(batch.OffsetOf(record));
-            var timestampMs = batch.TimestampOf(record);
-            if (timestampMs >= wanted.TimestampMs && offset >= wanted.Start && offset < wanted.Bound)
-            {
-                found = new TimestampedOffset(offset, timestampMs, epoch);
-            }
-        }
-        records.Dispose();
-        scratch.Release();
         return found;
     }
 

@@ -63,6 +63,7 @@ internal static class QuorumRoles
     {
         HeartbeatMs = node.Settings.Values.Period(Setting.Controller.BrokerHeartbeatIntervalMs),
         TimeoutMs = node.Settings.Values.Period(Setting.Controller.BrokerSessionTimeoutMs),
+        HasObjectStore = node.Tiers.HasStore,
     };
 
     /// <summary>Describes this node as a voter with its advertised controller listeners.</summary>

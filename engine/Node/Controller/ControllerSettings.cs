@@ -1,3 +1,4 @@
+using System;
 using Testbed.Foundation;
 using Testbed.Node.Settings;
 
@@ -24,6 +25,9 @@ public sealed record ControllerSettings
     public TopicDefaults Topics { get; init; } = new(1, 1);
 
     internal Knobs Knobs { get; init; } = Knobs.Usual;
+
+    /// <summary>A controller's registration stays after it has left the quorum.</summary>
+    internal Func<NodeId, bool> IsVoter { get; init; } = static _ => true;
 }
 
 /// <summary>num.partitions and default.replication.factor, used where CreateTopics specifies -1.</summary>

@@ -18,4 +18,6 @@ public sealed record BrokerIdentity(
 
     /// <summary>broker.session.timeout.ms, also used as the timeout of requests to the controller.</summary>
     public long TimeoutMs { get; init; } = 9_000;
+
+    internal bool HasObjectStore { get; init; }
 }

@@ -174,7 +174,8 @@ public sealed class BrokerMembership(
             "another broker has registered the same log directories; if they are copies, give one "
             + "broker new directories",
         ErrorCode.UnsupportedVersion =>
-            "this release does not support the cluster's metadata.version; use a newer release",
+            "this release does not support the cluster's metadata.version; use a newer release"
+                + (self.HasObjectStore ? "" : ". If topics are tiered, set remote.log.storage.url instead"),
         ErrorCode.InvalidRequest => $"node.id={self.Id} cannot be registered",
         _ => null,
     };
@@ -208,9 +209,19 @@ public sealed class BrokerMembership(
         ],
     };
 
-    private IEnumerable<FeatureRange> Ranges() => directories.Any(static one => one.Disk.IgnoresCase)
-        ? Features.Supported.Append(new FeatureRange(Features.IgnoresCase, 0, 1))
-        : Features.Supported;
+    private List<FeatureRange> Ranges()
+    {
+        var ranges = Features.Supported.ToList();
+        if (directories.Any(static one => one.Disk.IgnoresCase))
+        {
+            ranges.Add(new FeatureRange(Features.IgnoresCase, 0, 1));
+        }
+        if (self.HasObjectStore)
+        {
+            ranges.Add(Features.OfTieredStorage);
+        }
+        return ranges;
+    }
 
     private List<Uuid> Working() =>
     [

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
@@ -97,7 +98,7 @@ public sealed class ControllerMembership(
         ],
         Features =
         [
-            .. Features.Supported.Select(static feature => new ControllerRegistrationRequestFeature
+            .. Ranges.Select(static feature => new ControllerRegistrationRequestFeature
             {
                 Name = feature.Name,
                 MinSupportedVersion = feature.Lowest,
@@ -105,4 +106,6 @@ public sealed class ControllerMembership(
             }),
         ],
     };
+
+    private static ImmutableArray<FeatureRange> Ranges => Features.Supported.Add(Features.OfTieredStorage);
 }

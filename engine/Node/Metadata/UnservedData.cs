@@ -21,12 +21,14 @@ internal static class UnservedData
 
     /// <summary>Returns the reason why a broker must not open its partitions, or null.</summary>
     public static string? OfTopics(MetadataImage image) => image.AllConfigs
-        .Where(static it => it.Key.Type == ConfigResourceType.Topic
-            && bool.TryParse(it.Value.Find(TieredTopic), out var isTiered) && isTiered)
-        .Select(static it => $"the topic {it.Key.Name} has records in tiered storage, which Testbed cannot "
-            + $"read. Start Kafka on this node. {TieredFix}")
+        .Where(it => it.Key.Type == ConfigResourceType.Topic
+            && TieredTopics.IsEnabledIn(it.Value)
+            && TieredTopics.FolderName(image, image.Topic(it.Key.Name)?.Id ?? default) is null)
+        .Select(static it => $"the topic {it.Key.Name} has records in the tiered storage of a Kafka plugin, "
+            + $"which Testbed cannot read. Start Kafka on this node. {TieredFix}")
         .FirstOrDefault();
 
-    public static bool Supports(string feature, short level) => level == 0 || feature == Features.IgnoresCase
+    public static bool Supports(string feature, short level) => level == 0
+        || feature is Features.IgnoresCase or Features.TieredStorage
         || Features.Supported.Any(it => it.Name == feature && level <= it.Highest);
 }

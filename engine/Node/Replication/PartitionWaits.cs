@@ -95,6 +95,13 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
         return acknowledged;
     }
 
+    /// <summary>Tells consumers that records of the object store can be read, or are deleted.</summary>
+    internal void OnRemoteNews()
+    {
+        partition.Resting.Rouse();
+        ForEach(_readers, 0, static (watcher, _) => watcher.OnRemoteNews());
+    }
+
     internal void OnReplicasChanged() => _deletions.WakeAll();
 
     /// <summary>Fails all waiting appends and wakes all other waiters.</summary>
@@ -197,4 +204,9 @@ public interface IPartitionWatcher
 
     /// <summary>Called when the partition can no longer be read, or its log start offset has moved.</summary>
     void OnStateChanged();
+
+    /// <summary>Called when a read of the object store may give another result than before.</summary>
+    internal void OnRemoteNews()
+    {
+    }
 }

@@ -13,6 +13,7 @@ using Testbed.Node.Requests.Bounds;
 using Testbed.Node.Requests.Monitoring;
 using Testbed.Node.Requests.Security;
 using Testbed.Node.Settings;
+using Testbed.Node.Tiers;
 using Testbed.Wire;
 
 namespace Testbed.Node.Requests;
@@ -40,6 +41,7 @@ public sealed class NodeContext
         Security = new NodeSecurity(this, provider);
         Bounds = new RequestBounds(shard, Metadata);
         Loggers = new BrokerLoggers(this);
+        Tiers = new TieredStorage(Partitions);
     }
 
     public IShard Shard { get; }
@@ -59,6 +61,8 @@ public sealed class NodeContext
 
     internal BrokerLoggers Loggers { get; }
 
+    internal TieredStorage Tiers { get; }
+
     internal MetadataQuorum? Quorum { get; set; }
 
     /// <summary>The entries of log.dirs and a separate metadata directory; empty before the boot.</summary>
@@ -71,7 +75,7 @@ public sealed class NodeContext
 
     /// <summary>All troubles except those of replicas that are not open.</summary>
     internal IEnumerable<NodeTrouble> Troubles =>
-        [.. NodeTrouble.OfDisks(Directories), .. HostTroubles(), .. Tasks.List()];
+        [.. NodeTrouble.OfDisks(Directories), .. HostTroubles(), .. Tasks.List(), .. TierTroubles.Of(Tiers)];
 
     /// <summary>The node-wide values and callbacks that the partitions use.</summary>
     public ReplicaIdentity Self { get; }
@@ -183,6 +187,14 @@ public sealed class NodeContext
     /// <summary>Returns the options of a connection to another broker, for the named purpose.</summary>
     internal ConnectionOptions ToBrokers(string purpose) =>
         new() { ClientId = $"{purpose}-{Settings.NodeId}", Security = Security.ToBrokers };
+
+    internal void UseStore(IObjectStore store) =>
+        Tiers.Context = new(Shard, store, Metadata, () => Values.InForce)
+        {
+            Self = Settings.NodeId,
+            HasController = () =>
+                Metadata.Problem is null && Quorum is { } it && it.LiveLeader != NodeId.None,
+        };
 
     internal bool IsCordoned(LogDirectory directory) =>
         DirectorySettings.IsCordoned(Values.InForce, directory.Disk.Name);

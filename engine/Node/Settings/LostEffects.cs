@@ -26,7 +26,8 @@ internal static class LostEffects
     {
         _ when value.Length == 0 => null,
         "remote.log.storage.system.enable" when IsOn(value) =>
-            "no records are copied to remote storage, and none can be read from there",
+            "the records that Kafka's plugins have stored cannot be read; remote.log.storage.url turns on "
+            + "Testbed's own tiered storage",
         "transaction.two.phase.commit.enable" when IsOn(value) =>
             "producers that ask for a two-phase commit are refused",
         "sasl.oauthbearer.assertion.file" or "sasl.oauthbearer.assertion.private.key.file" =>

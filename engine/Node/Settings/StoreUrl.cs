@@ -49,7 +49,8 @@ internal sealed record StoreUrl(string? Bucket, string Path)
             errors.Add($"{tier.Url.Name} is invalid: {problem}");
             return;
         }
-        Setting<string?>[] ofS3 = [tier.S3Endpoint, tier.S3Region, tier.S3AccessKeyId, tier.S3SecretAccessKey];
+        Setting<string?>[] ofS3 =
+            [tier.S3Endpoint, tier.S3Region, tier.S3AccessKeyId, tier.S3SecretAccessKey];
         if (Of(values) is not { Bucket: not null } && Array.Find(ofS3, IsGiven) is { } unused)
         {
             warnings.Add($"{unused.Name} has no effect, because {tier.Url.Name} does not begin with {S3}");

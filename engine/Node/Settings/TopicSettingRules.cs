@@ -20,8 +20,6 @@ public static class TopicSettingRules
         TopicSettingTable.ThrottledLeaders or TopicSettingTable.ThrottledFollowers
             when !AreReplicas(value.Trim()) =>
             SettingDefinition.Invalid(name, value, "use * or partition:broker pairs, such as 0:1,0:2"),
-        "remote.storage.enable" when value.Trim().Equals("true", StringComparison.OrdinalIgnoreCase) =>
-            $"{name}={value}: remote storage is not supported",
         _ => null,
     };
 

@@ -15,6 +15,9 @@ namespace Testbed.Node.Settings;
 /// </summary>
 public sealed class TopicSettings
 {
+    /// <summary>The value of a local limit that stands for retention.ms or retention.bytes.</summary>
+    internal const long AsWholeLog = -2;
+
     private readonly IReadOnlyDictionary<string, string> _own;
     private readonly SettingValues _node;
 
@@ -28,7 +31,9 @@ public sealed class TopicSettings
         _own = own;
         _node = node;
         MinInSyncReplicas = Get(Setting.Topic.MinInsyncReplicas);
-        IsCompacted = Get(Setting.Topic.CleanupPolicy).Contains("compact");
+        // The controller refuses both together, but a broker's default policy may change later.
+        IsCompacted = Get(Setting.Topic.CleanupPolicy).Contains("compact")
+            && !Get(Setting.Topic.RemoteStorageEnable);
         IsDeleted = Get(Setting.Topic.CleanupPolicy).Contains("delete");
         ThrottledLeaders = new ThrottledReplicas(Value(TopicSettingTable.ThrottledLeaders));
         ThrottledFollowers = new ThrottledReplicas(Value(TopicSettingTable.ThrottledFollowers));
@@ -111,6 +116,11 @@ public sealed class TopicSettings
         IsDeleted = IsDeleted,
         RetentionMs = Duration(Setting.Topic.RetentionMs),
         RetentionBytes = Get(Setting.Topic.RetentionBytes),
+        IsTiered = Get(Setting.Topic.RemoteStorageEnable),
+        LocalRetentionMs =
+            Local(Duration(Setting.Topic.LocalRetentionMs), Duration(Setting.Topic.RetentionMs)),
+        LocalRetentionBytes =
+            Local(Get(Setting.Topic.LocalRetentionBytes), Get(Setting.Topic.RetentionBytes)),
         MinCompactionLagMs = Duration(Setting.Topic.MinCompactionLagMs),
         MaxCompactionLagMs = Duration(Setting.Topic.MaxCompactionLagMs),
         MinDirtyPerMillion = (int)(1_000_000 * decimal.Parse(
@@ -170,6 +180,8 @@ public sealed class TopicSettings
                 : null,
         };
     }
+
+    private static long Local(long limit, long ofWholeLog) => limit == AsWholeLog ? ofWholeLog : limit;
 
     private long Duration(Setting<long> setting) => SettingValues.DurationOf(Value(setting.Name));
 

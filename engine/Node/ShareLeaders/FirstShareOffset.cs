@@ -2,6 +2,7 @@ using System;
 using Testbed.Foundation;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Replication;
+using Testbed.Node.Tiers;
 
 namespace Testbed.Node.ShareLeaders;
 
@@ -9,12 +10,16 @@ namespace Testbed.Node.ShareLeaders;
 internal static class FirstShareOffset
 {
     /// <summary>Returns null if the offset is not known yet.</summary>
-    public static async EngineTask<Offset?> Find(Partition partition, string reset, long wallMs)
+    public static async EngineTask<Offset?> Find(
+        TieredStorage tiers, Partition partition, string reset, long wallMs)
     {
         var end = partition.HighWatermark;
         if (reset == "earliest")
         {
-            return partition.Log.StartOffset;
+            var start = tiers.Of(partition) is { } tier
+                ? await tier.Reads.WaitForStart()
+                : tiers.StartOf(partition);
+            return start == Offset.None ? null : start;
         }
         if (end < partition.Leading!.EpochStart)
         {
@@ -25,7 +30,7 @@ internal static class FirstShareOffset
             return end;
         }
         var sinceMs = wallMs - Math.Clamp(ShareSettings.AgeMs(reset), 0, wallMs);
-        var found = await partition.Log.FindByTimestamp(sinceMs, end);
-        return found.Status == IoStatus.Ok ? found.Record?.Offset ?? end : null;
+        var found = await tiers.FindByTime(partition, sinceMs, end);
+        return found?.Status == IoStatus.Ok ? found.Value.Record?.Offset ?? end : null;
     }
 }

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
 using Testbed.Node.Shares;
+using Testbed.Node.Tiers;
 using Testbed.Wire;
 
 namespace Testbed.Node.ShareLeaders;
@@ -24,7 +25,9 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
 {
     private const long WakeToken = 0;
     private const long ExpiryToken = 1;
+    private const long StoreToken = 2;
     private const int RetryMs = 50;
+    private const int StoreRetryMs = 300;
 
     private readonly IShard _shard = queue.Node.Shard;
     private readonly int _leaderEpoch = partition.Epoch.Value;
@@ -34,6 +37,7 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
     private Call _call;
     private SharePartitionCore? _core;    // set at the end of Loading
     private (TimerId Id, Instant At)? _timer;
+    private TimerId? _storeTimer;    // set while the next records are in the object store, and not in memory
     private long _storedStart;
     private bool _isReadOutdated;    // Verify was called since the last read of the state began
     private bool _isLogRead;         // by one fetch, because others would read the same records
@@ -61,6 +65,8 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
     public ShareKey Key => key;
 
     public Partition Partition => partition;
+
+    public TieredStorage Tiers => queue.Node.Tiers;
 
     public bool IsLoaded => _phase is Phase.Verifying or Phase.Delivering;
 
@@ -90,7 +96,7 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
             return null;
         }
         Core.Terms = queue.Settings.Terms;
-        Core.OnLogStart(partition.Log.StartOffset.Value);
+        Core.OnLogStart(long.Max(0, Tiers.StartOf(partition).Value));
         Synchronize();
         return Core.NextOffset is { } next && next < Bound.Value ? next : null;
     }
@@ -101,6 +107,10 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
         Invariant.Assert(MayDeliver);
         _isLogRead = true;
     }
+
+    /// <summary>Pauses deliveries until a download has ended, or until it is time to try again.</summary>
+    public void WaitForStore() =>
+        _storeTimer ??= _shard.SetTimer(_shard.Now.PlusMs(StoreRetryMs), this, StoreToken);
 
     public void EndLogRead()
     {
@@ -185,6 +195,8 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
 
     public void OnProgress(long addedBytes) => WakeSoon();
 
+    void IPartitionWatcher.OnRemoteNews() => EndWaitForStore();
+
     public void OnStateChanged() => Close(ErrorCode.NotLeaderOrFollower);
 
     public void Run(long token)
@@ -192,6 +204,11 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
         if (token == ExpiryToken)
         {
             Expire();
+            return;
+        }
+        if (token == StoreToken)
+        {
+            EndWaitForStore();
             return;
         }
         _isPosted = false;
@@ -205,7 +222,18 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
         }
     }
 
-    private bool MayDeliver => _phase == Phase.Delivering && _call != Call.Retrying && !_isLogRead;
+    private bool MayDeliver =>
+        _phase == Phase.Delivering && _call != Call.Retrying && !_isLogRead && _storeTimer is null;
+
+    private void EndWaitForStore()
+    {
+        if (_storeTimer is { } timer)
+        {
+            _shard.Cancel(timer);
+            _storeTimer = null;
+        }
+        WakeSoon();
+    }
 
     private bool NeedsWrite => IsLoaded && !Core.IsStored;
 
@@ -317,7 +345,7 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
             // Store the first offset before any delivery. Otherwise the next leader would choose a later
             // `latest`, and skip the records in between.
             var reset = queue.Settings.OffsetReset;
-            if (await FirstShareOffset.Find(partition, reset, _shard.WallMs) is not { } first)
+            if (await FirstShareOffset.Find(Tiers, partition, reset, _shard.WallMs) is not { } first)
             {
                 return new(ErrorCode.OffsetNotAvailable);
             }

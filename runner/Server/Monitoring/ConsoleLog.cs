@@ -14,6 +14,7 @@ using Testbed.Node.Quorum;
 using Testbed.Node.Registry;
 using Testbed.Node.Requests;
 using Testbed.Node.Requests.Monitoring;
+using Testbed.Node.Tiers;
 
 namespace Testbed.Runner.Monitoring;
 
@@ -109,7 +110,8 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
 
     private static (string Logger, LogLevel Level) PlaceOf(ITraceEvent happened) => happened switch
     {
-        PartitionsOpening or DiskRoomChanged { IsFull: false } => ("storage", LogLevel.Information),
+        PartitionsOpening or DiskRoomChanged { IsFull: false } or StoreHealthChanged { Problem: null } =>
+            ("storage", LogLevel.Information),
         ControllerAwaited or QuorumOfAnotherCluster or QuorumVoteWithheld or SettingWithoutEffect =>
             ("cluster", LogLevel.Warning),
         AcceptingPaused or SettingLowered => ("network", LogLevel.Warning),
@@ -151,6 +153,12 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
                 + "`testbed log verify` lists all damage.",
             LogGapFound gap => $"{Name(gap.Partition)} lacks offsets {gap.Start} to {gap.End - 1}. Unless "
                 + "the topic was once compacted, a segment is lost or damaged: run `testbed log verify`.",
+            StoreHealthChanged { Problem: { } problem } it => $"the object store {it.Store} fails: "
+                + $"{problem}. Until it works, old records cannot be read, and local segments stay.",
+            StoreHealthChanged it => $"the object store {it.Store} works again.",
+            SegmentsAbandoned it => $"{Name(it.Partition)} gives up its uploaded offsets {it.From} to "
+                + $"{it.End - 1}, because this leader lacks them after an unclean election. Their objects "
+                + "stay in the store until retention.ms has passed.",
             AcceptingPaused port => $"no new connections on port {port.Port} for a moment: {port.Reason}. If "
                 + $"this goes on, {MoreFiles} or reduce the number of client connections.",
             DescriptorsAwaited disk => $"{disk.Directory} waits for a file descriptor: the broker has "

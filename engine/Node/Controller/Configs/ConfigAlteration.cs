@@ -98,12 +98,29 @@ public static class ConfigAlteration
         }
         var before = draft.Image.Copy();
         draft.Add(records);
+        if (resource.Type == ConfigResourceType.Topic)
+        {
+            SettleTier(draft, resource, wasTiered: TieredTopics.IsEnabledIn(before.Configs(resource)));
+        }
         if (records.Exists(static record => TopicRules.IsNamedBy(record.Name)))
         {
             PartitionChanges.Settle(draft, TopicsOf(draft.Image, resource));
             PartitionChanges.TellLeaders(draft, before, TopicsOf(draft.Image, resource));
         }
         return null;
+    }
+
+    private static void SettleTier(MetadataDraft draft, ConfigResource resource, bool wasTiered)
+    {
+        var topic = draft.Image.Topic(resource.Name)!;
+        if (!TieredTopics.IsEnabledIn(draft.Image.Configs(resource)))
+        {
+            TieredTopics.Remove(draft, topic.Id);
+        }
+        else if (!wasTiered)
+        {
+            TieredTopics.Add(draft, topic);
+        }
     }
 
     private static IEnumerable<TopicImage> TopicsOf(MetadataImage image, ConfigResource resource) =>
@@ -122,6 +139,7 @@ public static class ConfigAlteration
         {
             ConfigResourceType.Topic when TopicSettingRules.Conflict(own) is { } conflict =>
                 new AdminError(ErrorCode.InvalidConfig, conflict),
+            ConfigResourceType.Topic => TierRules.Problem(draft, resource.Name, own),
             ConfigResourceType.Broker when records.Exists(static record => ThreadCounts.Has(record.Name)) =>
                 ThreadCounts.Problem(draft, resource, own),
             _ => null,

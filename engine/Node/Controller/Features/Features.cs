@@ -23,6 +23,12 @@ public static class Features
     /// </summary>
     public const string IgnoresCase = "testbed.names.ignore.case";
 
+    /// <summary>
+    /// A controller lists this in its registration, and so does a broker with an object store. It has level 1
+    /// exactly while a topic is tiered, which keeps all other nodes out of the cluster.
+    /// </summary>
+    internal const string TieredStorage = "testbed.tiered.storage";
+
     /// <summary>Level 1 enables share groups (KIP-932).</summary>
     internal const string ShareVersion = "share.version";
 
@@ -40,6 +46,8 @@ public static class Features
         new(StreamsVersion, 0, 1),
         new(TransactionVersion, 0, 2),
     ];
+
+    internal static FeatureRange OfTieredStorage { get; } = new(TieredStorage, 0, 1);
 
     /// <summary>The levels that a new cluster finalizes, in this order.</summary>
     public static ImmutableArray<(string Name, short Level)> OfNewCluster { get; } =

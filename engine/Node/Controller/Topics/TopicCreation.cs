@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Settings;
@@ -19,9 +20,19 @@ public static class TopicCreation
         MetadataDraft draft, CreateTopicsRequestCreatableTopic entry, Uuid topicId)
     {
         var plan = Plan(draft.Image, draft.Settings.Topics, entry);
-        if (plan.Error is null)
+        if (plan.Error is not null)
         {
-            draft.Add(Records(draft.Image, plan, topicId, entry, draft.Settings.Knobs.FirstLeaderEpoch));
+            return plan;
+        }
+        var configs = OwnConfigs(entry.Configs);
+        if (TierRules.Problem(draft, entry.Name, configs) is { } error)
+        {
+            return new TopicCreationPlan(error, []);
+        }
+        draft.Add(Records(draft.Image, plan, topicId, entry, draft.Settings.Knobs.FirstLeaderEpoch));
+        if (TieredTopics.IsEnabledIn(configs))
+        {
+            TieredTopics.Add(draft, draft.Image.Topic(topicId)!);
         }
         return plan;
     }
@@ -133,12 +144,18 @@ public static class TopicCreation
                 return problem;
             }
         }
-        var own = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        return TopicSettingRules.Conflict(OwnConfigs(configs));
+    }
+
+    private static ImmutableSortedDictionary<string, string> OwnConfigs(
+        List<CreateTopicsRequestCreatableTopicConfig> configs)
+    {
+        var own = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var config in configs)
         {
             own[config.Name] = config.Value!;
         }
-        return TopicSettingRules.Conflict(own);
+        return own.ToImmutable();
     }
 
     private static TopicCreationPlan PlanByHand(MetadataImage image, CreateTopicsRequestCreatableTopic entry)

@@ -60,9 +60,20 @@ public sealed class DeleteRecordsHandler(NodeContext node, PartitionLifecycle pa
         {
             return result;
         }
-        var start = part.Offset == ToHighWatermark ? partition!.HighWatermark : new Offset(part.Offset);
-        partition!.Log.AdvanceStart(start);
-        var kept = partition.Log.StartOffset;    // retention may advance it during the awaits
+        Invariant.Assert(partition is not null);
+        var start = part.Offset == ToHighWatermark ? partition.HighWatermark : new Offset(part.Offset);
+        if (node.Tiers.Of(partition) is { } tier && !await tier.DeleteBelow(start, deadline))
+        {
+            result.ErrorCode = tier.IsCurrent ? ErrorCode.RequestTimedOut : ErrorCode.NotLeaderOrFollower;
+            return result;
+        }
+        result.ErrorCode = partition.CheckAppend();    // the log may have begun to move during the await
+        if (result.ErrorCode != ErrorCode.None)
+        {
+            return result;
+        }
+        partition.Log.AdvanceStart(start);
+        var kept = node.Tiers.StartOf(partition);    // retention may advance it during the awaits
         if (!await partitions.KeepLogStart(partition))
         {
             result.ErrorCode = ErrorCode.KafkaStorageError;

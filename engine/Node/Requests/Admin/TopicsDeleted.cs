@@ -65,6 +65,7 @@ internal sealed class TopicsDeleted(bool isAllowed)
         }
         quota.Spend(topic!.Partitions.Count);
         draft.Add(new RemoveTopicRecord { TopicId = topic.Id });
+        TieredTopics.Remove(draft, topic.Id);
         return new DeleteTopicsResponseDeletableTopicResult { Name = topic.Name, TopicId = topic.Id };
     }
 

@@ -63,6 +63,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         private readonly TokenBucket? _quota;
         private readonly int _minBytes;    // capped at the size limit of the response
         private HeapHandle _deadline;
+        private Instant? _dueAt;        // set at the first wait
         private long _bytes;            // bytes found by the last read, plus bytes added since
         private bool _isWaiting;
         private bool _isWoken;
@@ -108,6 +109,16 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         }
 
         public void OnStateChanged() => Wake();
+
+        /// <summary>The fetch may have to wait again, because the news may concern another reader.</summary>
+        void IPartitionWatcher.OnRemoteNews()
+        {
+            if (_isWaiting && _context.Parts.Exists(static part => part.Awaited is not null))
+            {
+                StopWaiting();
+                _ = ReadThenWait();
+            }
+        }
 
         public void OnAbandoned()
         {
@@ -216,7 +227,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             _isWaiting = true;
             _exchange.SetWaiter(this);
             _context.Watch(this, _reading.IsReplica);
-            _deadline = _deadlines.Add(_node.Shard.Now.PlusMs(_request.MaxWaitMs), this);
+            _deadline = _deadlines.Add(_dueAt ??= _node.Shard.Now.PlusMs(_request.MaxWaitMs), this);
         }
 
         private void StopWaiting()

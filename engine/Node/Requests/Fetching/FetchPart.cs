@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Replication;
+using Testbed.Node.Tiers;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -12,6 +13,7 @@ namespace Testbed.Node.Requests.Fetching;
 public sealed class FetchPart(FetchKey key, FetchSpec spec)
 {
     private LogSlice _slice;
+    private RemoteSlice? _remote;
 
     public FetchKey Key { get; } = key;
 
@@ -111,11 +113,22 @@ public sealed class FetchPart(FetchKey key, FetchSpec spec)
     {
         _slice.Release();
         _slice = default;
+        _remote?.Release();
+        _remote = null;
+    }
+
+    /// <summary>Sets records from the object store. The response gets a copy of them.</summary>
+    internal void Take(RemoteSlice slice)
+    {
+        Release();
+        _remote = slice;
+        Records = RecordData.Copied(slice.Records);
     }
 
     public void Fail(ErrorCode error)
     {
         Error = error;
+        Awaited = null;
         Records = RecordData.Empty;
         Aborted = [];
         HighWatermark = -1;
@@ -135,6 +148,9 @@ public sealed class FetchPart(FetchKey key, FetchSpec spec)
         && Partition is { Log: var log }
         && Spec.LastFetchedEpoch < log.Epochs.Latest.Value
         && Spec.FetchOffset <= log.LogDir.GapsEnd(log.Partition).Value;
+
+    /// <summary>Set if the last read found the records in the object store, but not in memory.</summary>
+    internal (TierReads Reads, long NewsCount)? Awaited { get; set; }
 
     /// <summary>Whether an open transaction hid committed records at the last read.</summary>
     public bool HasHiddenRecords => LastStableOffset < HighWatermark;

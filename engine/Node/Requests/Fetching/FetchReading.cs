@@ -5,6 +5,7 @@ using Testbed.Log;
 using Testbed.Node.Authorization;
 using Testbed.Node.Replication;
 using Testbed.Node.Settings;
+using Testbed.Node.Tiers;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -73,11 +74,17 @@ internal sealed class FetchReading(
             {
                 continue;
             }
-            isChecked = false;    // partitions may change during the await below
             var limit = (int)Math.Clamp(bytesMax - bytes, 0, part.Spec.MaxBytes < 0 ? 0 : part.Spec.MaxBytes);
             var from = new Offset(part.Spec.FetchOffset);
             part.ReadUnder = part.Partition!.Leading;
             var log = part.Partition.Log;
+            if (from < log.StartOffset && ReadRemote(part, limit, bytes))
+            {
+                bytes += part.Records.SizeBytes;
+                continue;
+            }
+            isChecked = false;    // partitions may change during the await below
+            from = Offset.Max(from, log.StartOffset);
             var slice = await log.Read(from, part.Bound, limit, atLeastOne: bytes == 0);
             if (slice.Status != IoStatus.Ok)
             {
@@ -102,12 +109,35 @@ internal sealed class FetchReading(
         foreach (var part in context.Parts)
         {
             if (part is { Error: ErrorCode.None, Partition: not null }
-                && Bound(part.Partition) != part.Bound)
+                && (Bound(part.Partition) != part.Bound
+                    || part.Awaited?.NewsCount != part.Awaited?.Reads.NewsCount))
             {
                 return true;
             }
         }
         return false;
+    }
+
+    /// <summary>Returns false if the partition's next record is a local one.</summary>
+    private bool ReadRemote(FetchPart part, int limit, long usedBytes)
+    {
+        // Unlike the records of files, these count toward the memory of the response.
+        limit = (int)Math.Clamp((node.Shard.Memory.ResponseBytes / 2) - usedBytes, 0, limit);
+        var reads = node.Tiers.Of(part.Partition!)!.Reads;
+        if (reads.Read(new Offset(part.Spec.FetchOffset), part.Bound, limit, usedBytes == 0) is not { } slice)
+        {
+            return false;
+        }
+        if (TierReads.ErrorOf(slice.Status) is not ErrorCode.None and var error)
+        {
+            part.Fail(error);
+            return true;
+        }
+        part.Take(slice);
+        part.Aborted = IsReadCommitted ? slice.Aborted : [];
+        part.Awaited = slice.Status == RemoteStatus.Ok ? null : (reads, reads.NewsCount);
+        HasOlderSegment |= slice.Status == RemoteStatus.Ok;
+        return true;
     }
 
     /// <summary>
@@ -186,9 +216,9 @@ internal sealed class FetchReading(
             {
                 error = FindDivergence(part, partition.Log);
             }
-            if (error == ErrorCode.None && part.Diverging is null && !IsInRange(partition, part.Spec))
+            if (error == ErrorCode.None && part.Diverging is null)
             {
-                error = ErrorCode.OffsetOutOfRange;
+                error = CheckRange(partition, new Offset(part.Spec.FetchOffset));
             }
         }
         if (error != ErrorCode.None)
@@ -215,7 +245,9 @@ internal sealed class FetchReading(
         {
             return ErrorCode.None;
         }
-        var end = log.Epochs.EndOffsetForEpoch(new LeaderEpoch(lastFetched), log.EndOffset);
+        var epoch = new LeaderEpoch(lastFetched);
+        var epochs = IsReplica ? log.Epochs : node.Tiers.EpochsFrom(part.Partition!, epoch);
+        var end = epochs.EndOffsetForEpoch(epoch, log.EndOffset);
         if (end.Epoch == LeaderEpoch.None)
         {
             return ErrorCode.OffsetOutOfRange;
@@ -250,7 +282,7 @@ internal sealed class FetchReading(
         var partition = part.Partition!;
         part.HighWatermark = partition.HighWatermark.Value;
         part.LastStableOffset = partition.LastStableOffset.Value;
-        part.LogStartOffset = partition.Log.StartOffset.Value;
+        part.LogStartOffset = StartOf(partition).Value;
         part.CompactedByAll = IsReplica ? partition.AdvanceCompactedByAll().Value : -1;
         part.Bound = Bound(partition);
         part.PreferredReplica = IsReplica
@@ -266,9 +298,21 @@ internal sealed class FetchReading(
         partition.Leading?.IsAssigned(_replica) == true
         && !IsStaleBrokerEpoch(_replica, request.ReplicaState.ReplicaEpoch);
 
-    private static bool IsInRange(Partition partition, in FetchSpec spec) =>
-        spec.FetchOffset >= partition.Log.StartOffset.Value
-        && spec.FetchOffset <= partition.Log.EndOffset.Value;
+    /// <summary>Only the leader reads the object store, so a follower sends the consumer there.</summary>
+    private ErrorCode CheckRange(Partition partition, Offset from)
+    {
+        if (from >= partition.Log.StartOffset)
+        {
+            return from <= partition.Log.EndOffset ? ErrorCode.None : ErrorCode.OffsetOutOfRange;
+        }
+        return from < Offset.Max(Offset.Zero, StartOf(partition)) ? ErrorCode.OffsetOutOfRange
+            : partition.IsLeader && !partition.IsRemoved ? ErrorCode.None
+            : ErrorCode.NotLeaderOrFollower;
+    }
+
+    /// <summary>A follower copies only the local log.</summary>
+    private Offset StartOf(Partition partition) =>
+        IsReplica ? partition.Log.StartOffset : node.Tiers.StartOf(partition);
 
     private Offset Bound(Partition partition) =>
         IsReplica ? partition.Log.WrittenEnd

@@ -213,10 +213,30 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
             return ProduceOutcome.Refused(error, null, Offset.None);
         }
         return attempt.Acks == -1 && !partition.HasEnoughInSync
-            ? ProduceOutcome.Refused(ErrorCode.NotEnoughReplicas, null, partition.Log.StartOffset)
+            ? ProduceOutcome.Refused(ErrorCode.NotEnoughReplicas, null, StartOf(partition))
             : part.ExpectedEnd >= 0 && !ConditionalAppend.TryAdmit(partition, part)
-            ? ProduceOutcome.Refused(ConditionalAppend.Lost, null, partition.Log.StartOffset)
+            ? ProduceOutcome.Refused(ConditionalAppend.Lost, null, StartOf(partition))
+            : part.SkippedOffsets != 0 ? Skip(attempt.Exchange.Access, partition, part)
             : AppendBatch(attempt, partition, MemoryMarshal.AsMemory(part.Records.Memory));
+    }
+
+    /// <summary>See <see cref="ConditionalAppend.Skipping"/>. Ordinary producers may not do this.</summary>
+    private ProduceOutcome Skip(
+        in RequestAccess access, Partition partition, ProduceRequestPartitionProduceData part)
+    {
+        var isValid = part is { ExpectedEnd: >= 0, Records.SizeBytes: 0 }
+            && part.SkippedOffsets is > 0 and <= ConditionalAppend.SkippedOffsetsMax;
+        var error = !access.Has(AclOperation.Alter, AclResource.Topic, partition.Name.Topic)
+                ? ErrorCode.TopicAuthorizationFailed
+            : !isValid ? ErrorCode.InvalidRecord
+            : !partition.Log.LogDir.Room.Admits(SpaceUse.Records) ? ErrorCode.KafkaStorageError
+            : ErrorCode.None;
+        if (error != ErrorCode.None)
+        {
+            return ProduceOutcome.Refused(error, null, Offset.None);
+        }
+        var appended = ConditionalAppend.Skip(partition, _node.Shard.Buffers, part.SkippedOffsets);
+        return new(appended.BaseOffset, appended.EndOffset) { LogStartOffset = StartOf(partition) };
     }
 
     /// <summary>Validates and appends a batch. Most batches are patched in place and never copied.</summary>
@@ -233,7 +253,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
             : ProduceOutcome.Refused(
                 verdict.Error,
                 verdict.Message,
-                verdict.IsContentRefused ? partition.Log.StartOffset : Offset.None,
+                verdict.IsContentRefused ? StartOf(partition) : Offset.None,
                 verdict.RecordErrors);
         _unpacked.Release();
         return outcome;
@@ -243,7 +263,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
     /// Whether an oversized batch is a retry of one that was stored under a higher size limit. If the retry
     /// were rejected, the producer would split it, and the pieces would not be recognized as duplicates.
     /// </summary>
-    private static bool IsStored(
+    private bool IsStored(
         Partition partition, Memory<byte> records, in BatchVerdict refusal, out ProduceOutcome stored)
     {
         stored = default;
@@ -260,10 +280,12 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
     private static SequencedBatch Sequence(RecordBatch batch) => new(
         new ProducerId(batch.ProducerId), batch.ProducerEpoch, batch.BaseSequence, batch.LastSequence);
 
-    private static ProduceOutcome Known(Partition partition, in SequenceVerdict verdict) =>
+    private Offset StartOf(Partition partition) => _node.Tiers.StartOf(partition);
+
+    private ProduceOutcome Known(Partition partition, in SequenceVerdict verdict) =>
         new(verdict.Known.BaseOffset, verdict.Known.EndOffset)
         {
-            LogStartOffset = partition.Log.StartOffset,
+            LogStartOffset = StartOf(partition),
             LogAppendTimeMs = verdict.Known.TimestampMs,
         };
 
@@ -282,12 +304,12 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
             SequenceVerdictKind.Append when !HasRoomFor(new ProducerId(batch.ProducerId), partition) =>
                 ProduceOutcome.Refused(ErrorCode.NotEnoughReplicas, NoRoom, Offset.None),
             SequenceVerdictKind.Append when !disk.Admits(SpaceUse.Records, records.Length) =>
-                ProduceOutcome.Refused(ErrorCode.KafkaStorageError, DiskFull, partition.Log.StartOffset),
+                ProduceOutcome.Refused(ErrorCode.KafkaStorageError, DiskFull, StartOf(partition)),
             SequenceVerdictKind.Append => Write(attempt.Exchange, partition, records, facts),
             SequenceVerdictKind.Duplicate => Known(partition, verdict),
             SequenceVerdictKind.OutOfOrder => ProduceOutcome.Refused(
-                ErrorCode.OutOfOrderSequenceNumber, null, partition.Log.StartOffset),
-            _ => ProduceOutcome.Refused(ErrorCode.InvalidProducerEpoch, null, partition.Log.StartOffset),
+                ErrorCode.OutOfOrderSequenceNumber, null, StartOf(partition)),
+            _ => ProduceOutcome.Refused(ErrorCode.InvalidProducerEpoch, null, StartOf(partition)),
         };
     }
 
@@ -333,7 +355,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
             if (error != ErrorCode.None)
             {
                 _packed.Release();
-                return ProduceOutcome.Refused(error, null, partition.Log.StartOffset);
+                return ProduceOutcome.Refused(error, null, StartOf(partition));
             }
             var packed = _packed.Detach();
             appended = partition.Append(packed.Memory, packed.Lease);
@@ -351,7 +373,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         }
         return new ProduceOutcome(appended.BaseOffset, appended.EndOffset)
         {
-            LogStartOffset = partition.Log.StartOffset,
+            LogStartOffset = StartOf(partition),
             LogAppendTimeMs = facts.TimestampType == TimestampType.LogAppendTime ? facts.MaxTimestampMs : -1,
         };
     }

@@ -3,6 +3,7 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Replication;
 using Testbed.Node.Requests.Security;
+using Testbed.Node.Tiers;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -94,6 +95,7 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
         var bound = request.ReplicaId >= 0 ? partition!.Log.WrittenEnd    // the sender is a follower
             : request.IsolationLevel == IsolationLevels.ReadCommitted ? partition!.LastStableOffset
             : partition!.HighWatermark;
+        var tier = request.ReplicaId < 0 ? node.Tiers.Of(partition) : null;    // followers copy the local log
         switch (part.Timestamp)
         {
             case Latest or MaxTimestamp when isBehind:
@@ -101,6 +103,9 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
                 break;
             case Latest:
                 SetResult(reply, bound, partition.Epoch);
+                break;
+            case Earliest or LatestTiered or EarliestPendingUpload when tier is not null:
+                await FindInManifest(reply, tier, part.Timestamp);
                 break;
             case Earliest or EarliestLocal:
                 SetResult(reply, partition.Log.StartOffset, EpochAt(partition, partition.Log.StartOffset));
@@ -110,17 +115,32 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
                 }
                 break;
             case LatestTiered or EarliestPendingUpload:
-                break;    // there is no tiered storage, so return no offset and no error
-            case MaxTimestamp:
-                SetResult(reply, partition.Log, await partition.Log.FindMaxTimestamp(bound));
-                break;
+                break;    // the topic is not tiered, so return no offset and no error
             default:
-                SetResult(reply, partition.Log, await partition.Log.FindByTimestamp(part.Timestamp, bound));
+                var timestampMs = part.Timestamp == MaxTimestamp ? (long?)null : part.Timestamp;
+                SetResult(reply, partition.Log, await node.Tiers.FindByTime(partition, timestampMs, bound));
                 if (isBehind && reply is { Offset: < 0, ErrorCode: ErrorCode.None })
                 {
                     reply.ErrorCode = ErrorCode.OffsetNotAvailable;
                 }
                 break;
+        }
+    }
+
+    private static async EngineTask FindInManifest(
+        ListOffsetsResponsePartitionResponse reply, TierLeader tier, long timestamp)
+    {
+        var offset = timestamp == Earliest ? await tier.Reads.WaitForStart()
+            : (await tier.Reads.WaitForManifest())?.End ?? Offset.None;
+        if (offset == Offset.None || !tier.IsAssigned)
+        {
+            reply.ErrorCode = tier.IsAssigned ? ErrorCode.OffsetNotAvailable : ErrorCode.NotLeaderOrFollower;
+        }
+        else if (timestamp != LatestTiered || !tier.Confirmed!.Segments.IsEmpty)
+        {
+            offset = timestamp == LatestTiered ? offset - 1 : offset;
+            var epoch = tier.Reads.AllEpochs().EpochAt(offset);
+            SetResult(reply, offset, epoch == LeaderEpoch.None ? tier.Partition.Epoch : epoch);
         }
     }
 
@@ -187,9 +207,13 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
     }
 
     private static void SetResult(
-        ListOffsetsResponsePartitionResponse reply, PartitionLog log, TimeSearchResult found)
+        ListOffsetsResponsePartitionResponse reply, PartitionLog log, TimeSearchResult? result)
     {
-        if (found.Status != IoStatus.Ok)
+        if (result is not { } found)
+        {
+            reply.ErrorCode = ErrorCode.OffsetNotAvailable;
+        }
+        else if (found.Status != IoStatus.Ok)
         {
             reply.ErrorCode = ReadErrors.Of(log);
         }

@@ -25,7 +25,7 @@ public sealed class OffsetForLeaderEpochHandler(NodeContext node)
             {
                 replies.Partitions.Add(isDenied
                     ? new() { Partition = part.Partition, ErrorCode = ErrorCode.TopicAuthorizationFailed }
-                    : Respond(topic.Topic, part));
+                    : Respond(topic.Topic, part, isOfFollower: request.ReplicaId >= 0));
             }
             response.Topics.Add(replies);
         }
@@ -33,7 +33,7 @@ public sealed class OffsetForLeaderEpochHandler(NodeContext node)
     }
 
     private OffsetForLeaderEpochResponseEpochEndOffset Respond(
-        string topic, OffsetForLeaderEpochRequestOffsetForLeaderPartition part)
+        string topic, OffsetForLeaderEpochRequestOffsetForLeaderPartition part, bool isOfFollower)
     {
         var reply = new OffsetForLeaderEpochResponseEpochEndOffset { Partition = part.Partition };
         var partition = node.Find(topic, part.Partition);
@@ -41,8 +41,9 @@ public sealed class OffsetForLeaderEpochHandler(NodeContext node)
             ?? NodeContext.ErrorOfMissing(node.Image.Topic(topic), part.Partition);
         if (reply.ErrorCode == ErrorCode.None)
         {
-            var end = partition!.Log.Epochs.EndOffsetForEpoch(
-                new LeaderEpoch(part.LeaderEpoch), partition.Log.EndOffset);
+            var epoch = new LeaderEpoch(part.LeaderEpoch);
+            var epochs = isOfFollower ? partition!.Log.Epochs : node.Tiers.EpochsFrom(partition!, epoch);
+            var end = epochs.EndOffsetForEpoch(epoch, partition!.Log.EndOffset);
             reply.LeaderEpoch = end.Epoch.Value;
             reply.EndOffset = end.Start.Value;
         }

@@ -160,6 +160,10 @@ internal sealed class ShareFetchRun : IAbandonable
         {
             if (missing > 0 && share.FindNextOffset() is { } from)
             {
+                if (from < share.Partition.Log.StartOffset.Value)
+                {
+                    return true;    // the records in the object store will not grow
+                }
                 var slice = await share.Partition.Log.Read(new(from), share.Bound, (int)missing, true);
                 var mayGrow = slice is { SizeBytes: > 0, IsLimited: false, IsInOlderSegment: false };
                 missing = mayGrow ? missing - slice.SizeBytes : 0;

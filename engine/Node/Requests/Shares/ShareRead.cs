@@ -5,6 +5,7 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.ShareLeaders;
 using Testbed.Node.Shares;
+using Testbed.Node.Tiers;
 using Testbed.Wire;
 
 namespace Testbed.Node.Requests.Shares;
@@ -21,6 +22,7 @@ internal sealed class ShareRead(IShard shard, SharePartition share, long from)
     private readonly List<OfferedBatch> _batches = [];
     private readonly List<int> _positions = [0];    // in the slice, of each batch and of their end
     private LogSlice _slice;
+    private RemoteSlice? _remote;
 
     public int SizeBytes => _positions[^1];
 
@@ -33,6 +35,11 @@ internal sealed class ShareRead(IShard shard, SharePartition share, long from)
     public async EngineTask Run(long recordsMax, int bytesMax, bool atLeastOne)
     {
         share.BeginLogRead();
+        if (from < _log.StartOffset.Value)
+        {
+            ReadRemote(recordsMax, bytesMax, atLeastOne);
+            return;
+        }
         _slice = await _log.Read(new Offset(from), _bound, bytesMax, atLeastOne);
         var isRead = _slice.Status == IoStatus.Ok && (_slice.SizeBytes == 0 || await Walk(recordsMax));
         if (!isRead || !_log.IsUsable)
@@ -65,28 +72,54 @@ internal sealed class ShareRead(IShard shard, SharePartition share, long from)
         shard.Trace.Emit(new ShareRecordsAcquired(share.Key, demand.Member, ranges));
         var start = _positions[_batches.FindIndex(batch => batch.End > ranges[0].First)];
         var end = _positions[_batches.FindLastIndex(batch => batch.First < ranges[^1].End) + 1];
-        return (ranges, RecordData.Of(new(_slice.Range.File, _slice.Range.Offset + start, end - start)));
+        return (ranges, _remote is null
+            ? RecordData.Of(new(_slice.Range.File, _slice.Range.Offset + start, end - start))
+            : RecordData.Copied(_remote.Records[start..end]));
     }
 
     /// <summary>Unpins the segment and lets the next fetch read.</summary>
     public void End()
     {
         _slice.Release();
+        _remote?.Release();
         share.EndLogRead();
+    }
+
+    private void ReadRemote(long recordsMax, int bytesMax, bool atLeastOne)
+    {
+        // Unlike the records of files, these count toward the memory of the response.
+        bytesMax = int.Min(bytesMax, atLeastOne ? shard.Memory.ResponseBytes / 2 : 0);
+        _remote = share.Tiers.Of(share.Partition) is { } tier
+            ? tier.Reads.Read(new Offset(from), _bound, bytesMax, atLeastOne)
+            : RemoteSlice.Without(null);
+        if (_remote is null)
+        {
+            _batches.Add(new(from, _log.StartOffset.Value, IsHidden: true));    // neither tier has records
+            return;
+        }
+        Error = TierReads.ErrorOf(_remote.Status);
+        if (_remote.Status is RemoteStatus.Loading or RemoteStatus.Unavailable)
+        {
+            share.WaitForStore();
+        }
+        var headers = new List<StoredBatch>();
+        while (SizeBytes < _remote.Records.Length && WantsMore(recordsMax))
+        {
+            Add(StoredBatch.Read(_remote.Records.Span[SizeBytes..]), headers);
+        }
+        Offer(headers, _isReadCommitted ? _remote.Aborted : []);
     }
 
     private async EngineTask<bool> Walk(long recordsMax)
     {
-        var (core, start) = (share.Core, (int)_slice.Range.Offset);
+        var start = (int)_slice.Range.Offset;
         var walker = new BatchWalker(shard, _log.Disk, _slice.Range.File, start);
         var headers = new List<StoredBatch>();
-        while (SizeBytes < _slice.SizeBytes && FreeCount < Math.Min(recordsMax, core.Terms.LocksMax)
+        while (SizeBytes < _slice.SizeBytes && WantsMore(recordsMax)
             && await walker.Peek(start + _slice.SizeBytes) is { } batch)
         {
             walker.Advance(batch);
-            headers.Add(batch);
-            _positions.Add(walker.Position - start);
-            FreeCount += core.CountFree(batch.BaseOffset.Value, batch.EndOffset.Value);
+            Add(batch, headers);
         }
         walker.Release();
         var aborted = walker.Status != IoStatus.Ok ? null
@@ -94,11 +127,23 @@ internal sealed class ShareRead(IShard shard, SharePartition share, long from)
             : [];
         if (aborted is not null)
         {
-            _batches.AddRange(headers.Select(it => new OfferedBatch(
-                it.BaseOffset.Value, Offset.Min(it.EndOffset, _bound).Value, IsHidden(it, aborted))));
+            Offer(headers, aborted);
         }
         return aborted is not null;
     }
+
+    private bool WantsMore(long recordsMax) => FreeCount < Math.Min(recordsMax, share.Core.Terms.LocksMax);
+
+    private void Add(in StoredBatch batch, List<StoredBatch> headers)
+    {
+        headers.Add(batch);
+        _positions.Add(SizeBytes + batch.SizeBytes);
+        FreeCount += share.Core.CountFree(batch.BaseOffset.Value, batch.EndOffset.Value);
+    }
+
+    private void Offer(List<StoredBatch> headers, List<AbortedTransaction> aborted) =>
+        _batches.AddRange(headers.Select(it => new OfferedBatch(
+            it.BaseOffset.Value, Offset.Min(it.EndOffset, _bound).Value, IsHidden(it, aborted))));
 
     private static bool IsHidden(StoredBatch batch, List<AbortedTransaction> aborted) =>
         batch.Attributes.IsControl || (batch.Attributes.IsTransactional && aborted.Exists(it =>

@@ -1,0 +1,55 @@
+using System.Collections.Generic;
+using Testbed.Foundation;
+
+namespace Testbed.Log;
+
+/// <summary>Applies the rules of tiered storage to the local segments of a leader's log.</summary>
+internal sealed class LocalTier(IShard shard, PartitionLog log)
+{
+    private readonly SegmentTimes _times = new(shard, log.Store, log.Loader);
+
+    /// <summary>Returns the closed segment that has the offset or follows it, or null.</summary>
+    public Segment? ClosedAt(Offset offset)
+    {
+        var segment = log.Store.SegmentOf(offset);
+        segment?.UpdateModified(shard.WallMs);
+        return segment is not null && !log.Store.IsActive(segment) ? segment : null;
+    }
+
+    /// <summary>
+    /// Describes the segments. Those above <paramref name="uploadedEnd"/> get their timestamps, up to the
+    /// first that retention.ms keeps.
+    /// </summary>
+    public async EngineTask<List<SegmentFacts>> Describe(Offset uploadedEnd)
+    {
+        var segment = log.Settings.RetentionMs >= 0 ? log.Store.SegmentOf(uploadedEnd) : null;
+        while (segment is not null && await _times.Load(segment) == IoStatus.Ok
+            && shard.WallMs - segment.MaxTimestampMs > log.Settings.RetentionMs)
+        {
+            segment = log.Store.SegmentOf(segment.EndOffset);
+        }
+        return _times.Known();
+    }
+
+    /// <summary>Deletes the segments below the offset that local retention does not keep.</summary>
+    public EngineTask<int> DeleteUploaded(Offset uploadedEnd) =>
+        new LogRetention(shard, log) { IsLocal = true }.Run(uploadedEnd, shard.WallMs);
+
+    /// <summary>
+    /// Closes the active segment if local retention would delete it. Otherwise the last records of an idle
+    /// partition would never be uploaded.
+    /// </summary>
+    public async EngineTask RollIfExpired()
+    {
+        await log.SegmentLock.Take();
+        if (log.IsUsable && log.Store.HasActive)
+        {
+            var rule = RetentionRule.Of(log, log.WrittenEnd, shard.WallMs, isLocal: true);
+            if (Retention.Decide([_times.Known()[^1]], rule).RollsActive)
+            {
+                await log.Roll();
+            }
+        }
+        log.SegmentLock.End();
+    }
+}

@@ -1,0 +1,112 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+
+namespace Testbed.Log;
+
+/// <summary>
+/// Takes a partition's objects over for one leader, and replaces their manifest. A new leader writes its
+/// claim and then lists the manifests. An old leader writes its manifest and then lists the claims. At least
+/// one of them therefore sees the other, without any conditional write.
+/// </summary>
+/// <remarks>
+/// A manifest is <i>confirmed</i> if the listing after its write shows no later leader. Each later leader
+/// then starts from that manifest or from a successor. Only a confirmed manifest allows a deletion in
+/// either tier.
+/// </remarks>
+internal sealed class ManifestWriter(IObjectStore store, TierKeys keys, LeaderEpoch epoch)
+{
+    private const string Deposed = "a leader with a higher epoch has taken over the partition's objects";
+
+    private int _number;
+
+    /// <summary>True once a later leader has claimed the partition.</summary>
+    public bool IsDeposed { get; private set; }
+
+    /// <summary>The stamp of the last confirmed manifest.</summary>
+    public TierStamp Confirmed { get; private set; }
+
+    /// <summary>The manifests and claims that the last confirmed manifest has replaced.</summary>
+    public IReadOnlyList<StoreEntry> Outdated { get; private set; } = [];
+
+    /// <summary>Reads the newest manifest in a listing of <see cref="TierKeys.Manifests"/>.</summary>
+    public static async EngineTask<ManifestReading> ReadNewest(
+        IObjectStore store, TierKeys keys, IReadOnlyList<StoreEntry> listed)
+    {
+        var newest = listed.LastOrDefault(
+            it => TierKeys.IsManifest(it.Key) && TierKeys.StampOf(it.Key, keys.Manifests) is not null);
+        if (newest.Key is null)
+        {
+            // The first manifest precedes all segments. A sweep would delete segments that have lost theirs.
+            var segments = await store.List(StoreEntryKind.Objects, keys.Segments, null);
+            return !segments.Result.IsOk ? ManifestReading.Failed(segments.Result.Problem!)
+                : segments.Entries.Count > 0
+                    ? ManifestReading.Failed($"{keys.Manifests} has lost its manifest")
+                : new(TierManifest.Empty, null, null);
+        }
+        var bytes = new byte[long.Clamp(newest.SizeBytes, 1, Limits.StoredBatchMaxBytes)];
+        var read = await store.Read(newest.Key, 0, bytes);
+        if (!read.IsOk)
+        {
+            return ManifestReading.Failed(read.Problem ?? "the manifest was replaced during its download");
+        }
+        return ManifestText.Parse(bytes.AsSpan(0, read.Count)) is var (manifest, topic)
+            ? new(manifest, topic, null)
+            : ManifestReading.Failed($"{newest.Key} is damaged, or a later release has written it");
+    }
+
+    /// <summary>Stops all earlier leaders, and returns the manifest that they have left.</summary>
+    public async EngineTask<ManifestReading> Claim()
+    {
+        var listing = await PutThenList(keys.Claim(epoch), []);
+        return listing.Result.IsOk
+            ? await ReadNewest(store, keys, listing.Entries)
+            : ManifestReading.Failed(listing.Result.Problem!);
+    }
+
+    /// <summary>Returns null if the manifest is confirmed. Otherwise it may still take effect.</summary>
+    public async EngineTask<string?> Write(TierManifest manifest, TieredTopic topic)
+    {
+        var stamp = new TierStamp(epoch, ++_number);
+        var listing = await PutThenList(keys.Manifest(stamp), ManifestText.Format(manifest, topic));
+        if (!listing.Result.IsOk)
+        {
+            return listing.Result.Problem;
+        }
+        Confirmed = stamp;
+        Outdated = [.. listing.Entries.Where(entry => IsOutdated(entry.Key, stamp))];
+        return null;
+    }
+
+    /// <summary>Whether a key is a manifest or a claim that a confirmed manifest has replaced.</summary>
+    public bool IsOutdated(string key, TierStamp confirmed) =>
+        TierKeys.StampOf(key, keys.Manifests)?.IsBefore(confirmed) == true && key != keys.Claim(epoch);
+
+    private async EngineTask<StoreListing> PutThenList(string key, byte[] content)
+    {
+        var written = await store.Put(key, content);
+        if (!written.IsOk)
+        {
+            return new StoreListing(written, []);
+        }
+        var listing = await store.ListAll(StoreEntryKind.Objects, keys.Manifests);
+        if (!listing.Result.IsOk)
+        {
+            return listing;
+        }
+        IsDeposed |= listing.Entries.Any(entry => TierKeys.StampOf(entry.Key, keys.Manifests)?.Epoch > epoch);
+        return IsDeposed ? new(StoreResult.Failed(Deposed), [])
+            : listing.Entries.Any(entry => entry.Key == key) ? listing
+            : new(StoreResult.Failed("the store does not list an object that it has just stored"), []);
+    }
+}
+
+/// <summary>A manifest from the store, or the reason why there is none.</summary>
+/// <param name="Manifest">Null after a failure.</param>
+/// <param name="Topic">Null after a failure, and for a partition that has never had a manifest.</param>
+/// <param name="Problem">Null on success.</param>
+internal sealed record ManifestReading(TierManifest? Manifest, TieredTopic? Topic, string? Problem)
+{
+    public static ManifestReading Failed(string problem) => new(null, null, problem);
+}

@@ -1,0 +1,62 @@
+using System;
+using System.Collections.Generic;
+using Testbed.Foundation;
+
+namespace Testbed.Log;
+
+/// <summary>A block or an index in the <see cref="RemoteCache"/>, during and after its download.</summary>
+internal sealed class RemotePiece(IShard shard, PieceAddress address)
+{
+    private readonly List<EngineOp<bool>> _waiting = [];
+
+    public PieceAddress Address => address;
+
+    public RemoteStatus Status { get; private set; } = RemoteStatus.Loading;
+
+    /// <summary>Set while the status is Ok. Retain it to use the bytes after an await.</summary>
+    public Lease? Buffer { get; private set; }
+
+    public ReadOnlyMemory<byte> Bytes => Buffer!.Memory[..address.SizeBytes];
+
+    /// <summary>The end of the download, or the last use after a success.</summary>
+    public Instant UsedAt { get; set; }
+
+    /// <summary>Whether a client has got bytes of this piece.</summary>
+    public bool WasRead { get; set; }
+
+    /// <summary>True until a client asks for the piece.</summary>
+    public bool IsAhead { get; set; }
+
+    /// <summary>Completes when the download ends.</summary>
+    public EngineOp<bool> Wait()
+    {
+        Invariant.Assert(Status == RemoteStatus.Loading);
+        _waiting.Add(new EngineOp<bool>(shard));
+        return _waiting[^1];
+    }
+
+    public void OnLoaded(RemoteStatus status, Lease? buffer)
+    {
+        Invariant.Assert(Status == RemoteStatus.Loading);
+        (Status, Buffer, UsedAt) = (status, buffer, shard.Now);
+        _waiting.ForEach(static waiting => waiting.Complete(true));
+        _waiting.Clear();
+    }
+}
+
+/// <summary>A range of an object, with the CRC-32C that its bytes must have.</summary>
+internal readonly record struct PieceAddress(string Key, int Position, int SizeBytes, uint Crc);
+
+/// <summary>The outcome of a read from the object store.</summary>
+internal enum RemoteStatus
+{
+    Ok,
+
+    /// <summary>A download runs, or waits for room in the cache.</summary>
+    Loading,
+
+    /// <summary>The store has failed. A later read tries again.</summary>
+    Unavailable,
+    Missing,
+    Damaged,
+}

@@ -1,0 +1,132 @@
+using System;
+using System.Collections.Generic;
+using Testbed.Foundation;
+
+namespace Testbed.Log;
+
+/// <summary>
+/// Finds the batches for a fetch in the cache, and begins the downloads that it lacks. It never waits, so a
+/// slow store does not delay the other partitions of the fetch. A cold read takes two requests: the segment's
+/// index and one block.
+/// </summary>
+internal sealed class RemoteReader(RemoteLog remote, TierManifest manifest)
+{
+    /// <summary>
+    /// Returns batches of one block, as <see cref="LogReader.Read"/> does for a segment. Returns null if no
+    /// remote record is at or above <paramref name="from"/>. The caller must release the slice.
+    /// </summary>
+    public RemoteSlice? Read(Offset from, Offset bound, int maxBytes, bool atLeastOne)
+    {
+        for (var at = manifest.IndexOf(from); at < manifest.Segments.Length; at++)
+        {
+            var segment = manifest.Segments[at];
+            var piece = remote.Cache.Get(remote.IndexOf(segment), PieceNeed.Index);
+            if (piece is not { Status: RemoteStatus.Ok })
+            {
+                return RemoteSlice.Without(piece);
+            }
+            piece.WasRead = true;
+            var buffer = piece.Buffer!.Retain();    // the block may evict its index
+            var slice = ReadIn(at, new BlockIndex(piece.Bytes), new(from, bound, maxBytes, atLeastOne));
+            buffer.Release();
+            if (slice is not null)
+            {
+                return slice;
+            }
+        }
+        return null;
+    }
+
+    private RemoteSlice? ReadIn(int at, BlockIndex index, Wanted wanted)
+    {
+        var (segment, number) = (manifest.Segments[at], index.IndexOf(wanted.From));
+        var block = remote.Cache.Get(remote.BlockOf(segment, index[number]), PieceNeed.Block);
+        if (block is not { Status: RemoteStatus.Ok })
+        {
+            return RemoteSlice.Without(block);
+        }
+        var rest = block.Bytes;
+        while (StoredBatch.Read(rest.Span) is var skipped && skipped.EndOffset <= wanted.From)
+        {
+            rest = rest[skipped.SizeBytes..];
+        }
+        if (StoredBatch.Read(rest.Span).EndOffset > segment.End)
+        {
+            return null;    // an unclean election has cut off the rest of the segment
+        }
+        var (sizeBytes, end) = Measure(rest.Span, wanted, segment.End);
+        var slice = new RemoteSlice(RemoteStatus.Ok)
+        {
+            Records = rest[..sizeBytes],
+            Owner = block.Buffer!.Retain(),
+            Aborted = sizeBytes > 0 ? index.AbortedIn(wanted.From, end) : [],
+        };
+        var isSequential = block.WasRead || HasPrevious(at, index, number);
+        block.WasRead |= sizeBytes > 0;
+        if (isSequential)
+        {
+            ReadAhead(at, number + 1);
+        }
+        return slice;
+    }
+
+    /// <summary>Returns the size and the end offset of the first batches that the fetch may have.</summary>
+    private static (int SizeBytes, Offset End) Measure(ReadOnlySpan<byte> bytes, Wanted wanted, Offset limit)
+    {
+        var (sizeBytes, end) = (0, wanted.From);
+        while (sizeBytes < bytes.Length && StoredBatch.Read(bytes[sizeBytes..]) is var batch
+            && batch.BaseOffset < wanted.Bound && batch.EndOffset <= limit
+            && (sizeBytes + batch.SizeBytes <= wanted.MaxBytes || (sizeBytes == 0 && wanted.AtLeastOne)))
+        {
+            (sizeBytes, end) = (sizeBytes + batch.SizeBytes, batch.EndOffset);
+        }
+        return (sizeBytes, end);
+    }
+
+    private bool HasPrevious(int at, BlockIndex index, int number) => number > 0
+        ? remote.Cache.Find(remote.BlockOf(manifest.Segments[at], index[number - 1])) is not null
+        : at > 0 && remote.Cache.Find(remote.IndexOf(manifest.Segments[at - 1])) is not null;
+
+    /// <summary>An index that is not loaded yet counts as one block.</summary>
+    private void ReadAhead(int at, int number)
+    {
+        var left = remote.Shard.Knobs.TierBlocksAhead;
+        for (; left > 0 && at < manifest.Segments.Length; (at, number) = (at + 1, 0))
+        {
+            var segment = manifest.Segments[at];
+            var piece = remote.Cache.Get(remote.IndexOf(segment), PieceNeed.Ahead);
+            if (piece is not { Buffer: { } buffer })
+            {
+                left--;
+                continue;
+            }
+            buffer.Retain();
+            for (var index = new BlockIndex(piece.Bytes); left > 0 && number < index.Count; number++, left--)
+            {
+                remote.Cache.Get(remote.BlockOf(segment, index[number]), PieceNeed.Ahead);
+            }
+            buffer.Release();
+        }
+    }
+
+    private readonly record struct Wanted(Offset From, Offset Bound, int MaxBytes, bool AtLeastOne);
+}
+
+/// <summary>Complete batches from the object store, or the reason why there are none.</summary>
+internal sealed record RemoteSlice(RemoteStatus Status)
+{
+    public ReadOnlyMemory<byte> Records { get; init; }
+
+    /// <summary>Keeps <see cref="Records"/> valid until <see cref="Release"/>.</summary>
+    public Lease? Owner { get; init; }
+
+    public List<AbortedTransaction> Aborted { get; init; } = [];
+
+    /// <summary>The piece that is being downloaded or has failed, if there is one.</summary>
+    public RemotePiece? Piece { get; init; }
+
+    public static RemoteSlice Without(RemotePiece? piece) =>
+        new(piece?.Status ?? RemoteStatus.Loading) { Piece = piece };
+
+    public void Release() => Owner?.Release();
+}

@@ -1,0 +1,55 @@
+using Testbed.Foundation;
+
+namespace Testbed.Log;
+
+/// <summary>A leader knows that all later leaders will start from this manifest or a successor.</summary>
+internal readonly record struct ManifestConfirmed(
+    TopicPartition Partition, TierKeys Keys, TierStamp Stamp, TierManifest Manifest) : ITraceEvent
+{
+    public string Name => "manifest-confirmed";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("epoch", Stamp.Epoch.Value);
+        fields.Add("number", Stamp.Number);
+        fields.Add("start", Manifest.Start.Value);
+        fields.Add("end", Manifest.End.Value);
+        fields.Add("segments", Manifest.Segments.Length);
+    }
+}
+
+/// <summary>A new leader lacks uploaded records, because an election was unclean.</summary>
+internal readonly record struct SegmentsAbandoned(TopicPartition Partition, Offset From, Offset End)
+    : ITraceEvent
+{
+    public string Name => "segments-abandoned";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("from", From.Value);
+        fields.Add("end", End.Value);
+    }
+}
+
+/// <summary>A request to the object store has ended.</summary>
+/// <param name="Operation">The kind of request: read, write, list or delete.</param>
+/// <param name="Bytes">The bytes that a successful request has read or written.</param>
+/// <param name="DurationMs">The time since its start.</param>
+/// <param name="Problem">Null unless it has failed.</param>
+internal readonly record struct StoreRequestEnded(
+    string Operation, int Bytes, long DurationMs, string? Problem) : ITraceEvent
+{
+    public string Name => "store-request-ended";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("operation", Operation);
+        fields.Add("bytes", Bytes);
+        fields.Add("ms", DurationMs);
+        fields.Add("problem", Problem ?? "");
+    }
+}

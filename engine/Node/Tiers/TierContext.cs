@@ -1,0 +1,49 @@
+using System;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Node.Controller;
+using Testbed.Node.Metadata;
+using Testbed.Node.Settings;
+
+namespace Testbed.Node.Tiers;
+
+/// <summary>The state that the tiered partitions of a broker share.</summary>
+internal sealed class TierContext
+{
+    private readonly TransferRate _copies;
+
+    public TierContext(IShard shard, IObjectStore store, ClusterMetadata metadata, Func<SettingValues> values)
+    {
+        (Shard, Metadata, Values) = (shard, metadata, values);
+        Store = new WatchedStore(shard, store);
+        _copies = new TransferRate(shard, () => values().Get(Setting.Tier.CopyMaxBytesPerSecond));
+        Cache = new RemoteCache(
+            shard, Store, new TransferRate(shard, () => values().Get(Setting.Tier.FetchMaxBytesPerSecond)));
+    }
+
+    public IShard Shard { get; }
+
+    public ClusterMetadata Metadata { get; }
+
+    public MetadataImage Image => Metadata.Image;
+
+    /// <summary>Returns the broker's settings in force.</summary>
+    public Func<SettingValues> Values { get; }
+
+    public WatchedStore Store { get; }
+
+    public RemoteCache Cache { get; }
+
+    public required NodeId Self { get; init; }
+
+    /// <summary>Tells whether the node hears from a controller, so that its metadata is recent.</summary>
+    public required Func<bool> HasController { get; init; }
+
+    public bool IsStopped { get; set; }
+
+    public RemoteLog LogOf(string folderName, int partition)
+    {
+        var topics = TieredTopics.TopicsFolder(TieredTopics.ClusterFolder(Image)!);
+        return new(Shard, Store, new TierKeys($"{topics}{folderName}/{partition}/"), Cache, _copies);
+    }
+}

@@ -1,0 +1,181 @@
+using System.Collections.Generic;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Wire;
+
+namespace Testbed.Node.Tiers;
+
+/// <summary>Serves the fetches and lookups of a tiered partition that reach below its local log.</summary>
+internal sealed class TierReads(TierLeader leader)
+{
+    /// <summary>
+    /// A lookup then gets a retriable error, and its downloads go on. A longer wait would hold up the later
+    /// requests of its connection, which may need only local records.
+    /// </summary>
+    private const long LookupWaitMs = 1_000;
+
+    private readonly SortedSet<long> _awaited = [];    // the offsets of fetches that wait for a download
+    private (Offset At, PieceAddress Address, RemoteStatus Status)? _damage;
+
+    /// <summary>Rises whenever a fetch that has found nothing may find something.</summary>
+    public long NewsCount { get; private set; }
+
+    /// <summary>Describes the last damaged object that still has retained records.</summary>
+    public string? Damage => _damage is var (at, address, status) && at >= leader.Start
+        ? $"{address.Key} is {(status == RemoteStatus.Missing ? "missing" : "damaged")}"
+        : null;
+
+    private IShard Shard => leader.Remote.Shard;
+
+    private PartitionLog Log => leader.Partition.Log;
+
+    /// <summary>Returns the error of a read, or None if the client should only wait.</summary>
+    public static ErrorCode ErrorOf(RemoteStatus status) => status switch
+    {
+        RemoteStatus.Damaged => ErrorCode.CorruptMessage,
+        RemoteStatus.Missing => ErrorCode.KafkaStorageError,    // a later leader may have deleted the object
+        _ => ErrorCode.None,
+    };
+
+    /// <summary>
+    /// Reads without waiting; see <see cref="RemoteReader.Read"/>. Waiting fetches are woken when a download
+    /// has ended. Returns null if the next record is a local one.
+    /// </summary>
+    public RemoteSlice? Read(Offset from, Offset bound, int maxBytes, bool atLeastOne)
+    {
+        if (leader.Confirmed is not { } manifest)
+        {
+            leader.BeginSave();
+            return RemoteSlice.Without(null);
+        }
+        var slice = new RemoteReader(leader.Remote, manifest).Read(from, bound, maxBytes, atLeastOne);
+        if (slice is { Status: RemoteStatus.Loading } && _awaited.Add(from.Value))
+        {
+            _ = AnnounceWhenLoaded(from, slice.Piece);
+        }
+        if (slice is { Status: RemoteStatus.Ok })
+        {
+            Shard.Trace.Mark("tier-read");
+            _damage = _damage?.At == from ? null : _damage;
+        }
+        Note(slice?.Piece, from);
+        return slice;
+    }
+
+    /// <summary>Wakes the waiting fetches.</summary>
+    public void Announce()
+    {
+        NewsCount++;
+        leader.Partition.Waits.OnRemoteNews();
+    }
+
+    /// <summary>Returns the manifest, or null if the store does not answer soon.</summary>
+    public async EngineTask<TierManifest?> WaitForManifest()
+    {
+        await leader.SaveUntil(() => leader.Confirmed is not null, Shard.Now.PlusMs(LookupWaitMs));
+        return leader.Confirmed;
+    }
+
+    /// <summary>Returns the log start offset, or None if the store does not answer soon.</summary>
+    public async EngineTask<Offset> WaitForStart()
+    {
+        if (leader.Start == Offset.None)
+        {
+            await WaitForManifest();
+        }
+        return leader.Start;
+    }
+
+    /// <summary>Returns the leader epochs of both tiers, as far as they are known.</summary>
+    public LeaderEpochs AllEpochs()
+    {
+        var all = LeaderEpochs.Of(leader.Confirmed?.Epochs ?? []);
+        all.TruncateFromEnd(Log.StartOffset);
+        foreach (var (epoch, start) in Log.Epochs.Starts)
+        {
+            all.Assign(epoch, start);
+        }
+        return all;
+    }
+
+    /// <summary>
+    /// Finds the first record with at least this timestamp, or for null the first with the largest one.
+    /// Returns null if the store does not answer soon.
+    /// </summary>
+    public EngineOp<TimeSearchResult?> Find(long? timestampMs, Offset bound)
+    {
+        var result = new EngineOp<TimeSearchResult?>(Shard);
+        _ = End(Search(timestampMs, bound));
+        _ = End(GiveUp());
+        return result;
+
+        async EngineTask<TimeSearchResult?> GiveUp()
+        {
+            await Shard.Delay(LookupWaitMs);
+            return null;
+        }
+
+        async EngineTask End(EngineTask<TimeSearchResult?> task)
+        {
+            var found = await task;
+            if (!result.IsCompleted)
+            {
+                result.Complete(found);
+            }
+        }
+    }
+
+    /// <summary>Searches the local log first, because its records may move to the store meanwhile.</summary>
+    private async EngineTask<TimeSearchResult?> Search(long? timestampMs, Offset bound)
+    {
+        var local =
+            await (timestampMs is { } ms ? Log.FindByTimestamp(ms, bound) : Log.FindMaxTimestamp(bound));
+        if (local.Status != IoStatus.Ok || Log.StartOffset == Offset.Zero)
+        {
+            return local;
+        }
+        if (await WaitForManifest() is not { } manifest)
+        {
+            return null;
+        }
+        var start = leader.Start;
+        if (local.Record?.Offset < start)
+        {
+            return null;    // the record was deleted during the search
+        }
+        var search = new RemoteTimeSearch(leader.Remote, manifest, start, Offset.Min(bound, Log.StartOffset));
+        var found = await (timestampMs is { } leastMs
+            ? search.First(leastMs)
+            : search.Latest(local.Record?.TimestampMs ?? 0));
+        Note(search.Failure, start);
+        Shard.Trace.Mark("tier-searched");
+        return search.Failure is null ? found is null ? local : new TimeSearchResult(IoStatus.Ok, found)
+            : search.Failure.Status == RemoteStatus.Unavailable || start != leader.Start ? null
+            : new TimeSearchResult(IoStatus.Failed, null);
+    }
+
+    private async EngineTask AnnounceWhenLoaded(Offset from, RemotePiece? piece)
+    {
+        var slice = RemoteSlice.Without(piece);
+        while (slice is { Status: RemoteStatus.Loading } && leader.IsCurrent && from >= leader.Start)
+        {
+            await leader.Remote.Wait(slice.Piece);
+            slice = new RemoteReader(leader.Remote, leader.Confirmed!).Read(from, from, 0, atLeastOne: false);
+            slice?.Release();
+        }
+        _awaited.Remove(from.Value);
+        if (slice?.Status != RemoteStatus.Unavailable)
+        {
+            Announce();
+        }
+    }
+
+    private void Note(RemotePiece? piece, Offset at)
+    {
+        if (piece is { Status: RemoteStatus.Damaged or RemoteStatus.Missing })
+        {
+            Shard.Trace.Mark("tier-damage-found");
+            _damage = (at, piece.Address, piece.Status);
+        }
+    }
+}

@@ -1,0 +1,166 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Node.Replication;
+using Testbed.Node.Settings;
+
+namespace Testbed.Node.Tiers;
+
+/// <summary>
+/// Does the periodic work of a tiered partition's leader, one turn at a time: applies retention, uploads
+/// closed segments, and then deletes what the confirmed manifest makes needless in each tier.
+/// </summary>
+internal sealed class TierUpkeep(TierContext context, TierLeader leader)
+{
+    private const long TurnMaxBytes = 1024 * 1024 * 1024;
+
+    private readonly IShard _shard = context.Shard;
+    private int _uploadCount;
+    private Instant _sweepAt;
+    private (Offset Start, int AbandonedCount) _swept;
+    private TierStamp _tidied;    // the manifest whose predecessors are deleted
+
+    /// <summary>Why the last upload has failed, or null.</summary>
+    public string? Problem { get; private set; }
+
+    /// <summary>A broker that may use another store, so that local segments must stay.</summary>
+    public int? Stranger { get; private set; }
+
+    private Partition Partition => leader.Partition;
+
+    /// <summary>A locked log is moving to another log directory.</summary>
+    private bool MayChangeLog => leader.IsCurrent && !Partition.IsLocked;
+
+    /// <summary>Returns true if more segments wait for their upload.</summary>
+    public async EngineTask<bool> Run(StoreRoster roster)
+    {
+        if (!await leader.Save())
+        {
+            return false;
+        }
+        await ApplyRetention();
+        var hasMore = !Partition.Settings.Get(Setting.Topic.RemoteLogCopyDisable) && await Upload();
+        if (!await leader.Save())
+        {
+            return false;
+        }
+        await DeleteLocal(roster);
+        await DeleteRemote();
+        return hasMore;
+    }
+
+    private async EngineTask ApplyRetention()
+    {
+        var log = Partition.Log;
+        var local = await new LocalTier(_shard, log).Describe(leader.Wanted!.End);
+
+        // A leader that is cut off may have missed a longer retention.
+        if (leader.IsCurrent && log == Partition.Log && context.HasController())
+        {
+            var rule = RetentionRule.Of(log, Partition.HighWatermark, _shard.WallMs, isLocal: false);
+            leader.Change(leader.Wanted.Retained(local, rule));
+        }
+    }
+
+    private async EngineTask<bool> Upload()
+    {
+        var (log, sizeBytes, next) = (Partition.Log, 0L, Offset.Zero);
+        var local = new LocalTier(_shard, log);
+        for (var i = 0; i < _shard.Knobs.TierUploadsPerTurn && sizeBytes < TurnMaxBytes; i++)
+        {
+            var from = Offset.Max(Offset.Max(next, leader.Wanted!.End), log.StartOffset);
+            if (!leader.IsCurrent || !log.IsUsable
+                || local.ClosedAt(from) is not { } segment || segment.EndOffset > Partition.LastStableOffset)
+            {
+                Problem = null;
+                return false;
+            }
+            var id = new TierStamp(Partition.Epoch, ++_uploadCount);
+            var upload = new SegmentUpload(leader.Remote, log, id, () => leader.IsCurrent);
+            var isDone = await upload.Run(from, segment.EndOffset, segment.ModifiedMs);
+            Problem = upload.Problem;
+            if (!isDone || !leader.IsCurrent)
+            {
+                _shard.Trace.Mark("tier-upload-given-up");
+                _sweepAt = default;
+                return false;
+            }
+            if (upload.Stored is { } stored)
+            {
+                _shard.Trace.Mark(from > segment.BaseOffset ? "tier-upload-from-inside" : "tier-upload");
+                leader.Change(leader.Wanted.With(stored, upload.Epochs));
+            }
+            (next, sizeBytes) = (segment.EndOffset, sizeBytes + (upload.Stored?.SizeBytes ?? 0));
+        }
+        return sizeBytes > 0;
+    }
+
+    private async EngineTask DeleteLocal(StoreRoster roster)
+    {
+        if (MayChangeLog && FindStranger(roster) is not null)
+        {
+            await roster.Check();
+        }
+        if (!MayChangeLog)
+        {
+            return;
+        }
+        var (manifest, local) = (leader.Confirmed!, new LocalTier(_shard, Partition.Log));
+        Partition.Log.AdvanceStart(Offset.Min(manifest.Start, Partition.HighWatermark));
+        Stranger = FindStranger(roster);
+        var end = Offset.Min(Stranger is null ? manifest.End : manifest.Start, Partition.HighWatermark);
+        if (await local.DeleteUploaded(end) > 0)
+        {
+            _shard.Trace.Mark("tier-local-deleted");
+        }
+        if (MayChangeLog)
+        {
+            await local.RollIfExpired();
+        }
+    }
+
+    private int? FindStranger(StoreRoster roster) => leader.Confirmed!.End > Partition.Log.StartOffset
+        ? roster.StrangerAmong(Partition.Leading!.Assignment)
+        : null;
+
+    /// <summary>
+    /// Needs a moment at which all changes are confirmed. Otherwise a manifest whose write has failed could
+    /// still take effect, and list a segment that the confirmed one lacks.
+    /// </summary>
+    private async EngineTask DeleteRemote()
+    {
+        if (!leader.IsSaved || !leader.IsCurrent)
+        {
+            return;
+        }
+        var (manifest, stamp) = (leader.Confirmed!, leader.Manifests.Confirmed);
+        var state = (manifest.Start, manifest.Abandoned.Length);
+        if (_shard.Now >= _sweepAt || state != _swept)
+        {
+            if (await Sweep(manifest, stamp, StoreEntryKind.Objects)
+                && await Sweep(manifest, stamp, StoreEntryKind.Uploads))
+            {
+                (_sweepAt, _swept, _tidied) = (_shard.Now.PlusMs(_shard.Knobs.TierSweepMs), state, stamp);
+            }
+        }
+        else if (stamp != _tidied && (await context.Store.RemoveAll(leader.Manifests.Outdated)).IsOk)
+        {
+            _tidied = stamp;
+        }
+    }
+
+    /// <summary>Removes what this leader or an earlier one has written, and the manifest lacks.</summary>
+    private async EngineTask<bool> Sweep(TierManifest manifest, TierStamp stamp, StoreEntryKind kind)
+    {
+        var keys = leader.Remote.Keys;
+        var listing = await context.Store.ListAll(kind, keys.Folder);
+        var listed = new HashSet<TierStamp>(manifest.Segments.Concat(manifest.Abandoned).Select(it => it.Id));
+        return listing.Result.IsOk
+            && (await context.Store.RemoveAll([.. listing.Entries.Where(IsGarbage)])).IsOk;
+
+        bool IsGarbage(StoreEntry entry) => TierKeys.StampOf(entry.Key, keys.Segments) is { } id
+            ? id.Epoch <= stamp.Epoch && (entry.UploadId is not null || !listed.Contains(id))
+            : leader.Manifests.IsOutdated(entry.Key, stamp);
+    }
+}

@@ -1,0 +1,135 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Node.Controller;
+using Testbed.Node.Metadata;
+using Testbed.Node.Replication;
+using Testbed.Node.Settings;
+
+namespace Testbed.Node.Tiers;
+
+/// <summary>
+/// The entry to a broker's tiered storage (KIP-405). Finds the <see cref="TierLeader"/> of a partition, and
+/// starts the periodic work. Without an object store it does nothing.
+/// </summary>
+internal sealed class TieredStorage(PartitionTable partitions) : IWork, IRoleWatcher, IMetadataWatcher
+{
+    private readonly SortedDictionary<(Uuid Topic, int Index), TierLeader> _leaders = [];
+    private StoreRoster? _roster;    // this field and those below are null before Start
+    private StoreJanitor? _janitor;
+    private TierSchedule? _schedule;
+    private object? _folders;        // the folders in the metadata at the last round
+
+    /// <summary>Null without remote.log.storage.url.</summary>
+    public TierContext? Context { get; set; }
+
+    public bool HasStore => Context is not null;
+
+    public IEnumerable<TierLeader> Leaders => _leaders.Values.Where(static leader => leader.IsAssigned);
+
+    public bool IsTiered(Partition partition) =>
+        Context is not null && TieredTopics.FolderName(Context.Image, partition.TopicId) is not null;
+
+    /// <summary>Returns null unless this node leads the partition and its topic is tiered.</summary>
+    public TierLeader? Of(Partition partition)
+    {
+        if (Context is null)
+        {
+            return null;
+        }
+        var key = (partition.TopicId, partition.Name.Partition);
+        if (_leaders.TryGetValue(key, out var known) && known.IsAssigned)
+        {
+            return known.Partition == partition ? known : null;
+        }
+        known?.Close();
+        _leaders.Remove(key);
+        return partition is { IsLeader: true, IsRemoved: false }
+            && TieredTopics.FolderName(Context.Image, partition.TopicId) is { } folderName
+            ? _leaders[key] = new TierLeader(Context, partition, folderName)
+            : null;
+    }
+
+    /// <summary>
+    /// Returns the log start offset that clients see. It is None on a follower of a tiered partition, and on
+    /// a leader that has not read its manifest yet.
+    /// </summary>
+    public Offset StartOf(Partition partition) =>
+        partition.Log.StartOffset == Offset.Zero || !IsTiered(partition) ? partition.Log.StartOffset
+        : Of(partition)?.Start ?? Offset.None;
+
+    /// <summary>Returns leader epochs for a client, which include this one if either tier has it.</summary>
+    public LeaderEpochs EpochsFrom(Partition partition, LeaderEpoch epoch) =>
+        partition.Log.Epochs.Starts is [var first, ..] && epoch < first.Epoch && Of(partition) is { } leader
+            ? leader.Reads.AllEpochs()
+            : partition.Log.Epochs;
+
+    /// <inheritdoc cref="TierReads.Find"/>
+    public async EngineTask<TimeSearchResult?> FindByTime(
+        Partition partition, long? timestampMs, Offset bound) =>
+        Of(partition) is { } leader ? await leader.Reads.Find(timestampMs, bound)
+        : timestampMs is { } leastMs ? await partition.Log.FindByTimestamp(leastMs, bound)
+        : await partition.Log.FindMaxTimestamp(bound);
+
+    public void Start(ReplicaIdentity self)
+    {
+        if (Context is null)
+        {
+            return;
+        }
+        (_roster, _janitor) = (new StoreRoster(Context), new StoreJanitor(Context));
+        _schedule = new TierSchedule(Context, _roster);
+        self.Watch(this);
+        Context.Metadata.Watch(this);
+        Run(0);
+    }
+
+    /// <summary>Ends all changes of the logs, which are about to be closed.</summary>
+    public void Stop() => Context?.IsStopped = true;
+
+    public void Run(long token)
+    {
+        if (!Context!.IsStopped)
+        {
+            BeginRound();
+            var intervalMs = Context.Values().Period(Setting.Tier.TaskIntervalMs);
+            Context.Shard.SetTimer(Context.Shard.Now.PlusMs(intervalMs), this, 0);
+        }
+    }
+
+    public void OnRoleChanged(Partition partition)
+    {
+        if (Of(partition) is { } leader)
+        {
+            _schedule!.Add(leader);
+        }
+    }
+
+    public void OnChanged(IReadOnlyCollection<Uuid> topics)
+    {
+        if (!Context!.IsStopped && !ReferenceEquals(_folders, Context.Image.Configs(TieredTopics.Resource)))
+        {
+            BeginRound();
+        }
+    }
+
+    private void BeginRound()
+    {
+        _folders = Context!.Image.Configs(TieredTopics.Resource);
+        Context.Cache.Expire();
+        _ = _roster!.Check();
+        _ = _janitor!.Run();
+        foreach (var leader in _leaders.Values.Where(static leader => !leader.IsAssigned).ToList())
+        {
+            Of(leader.Partition);
+        }
+        foreach (var topicId in partitions.TopicIds.ToList())
+        {
+            if (TieredTopics.FolderName(Context.Image, topicId) is not null)
+            {
+                partitions.Of(topicId).ForEach(OnRoleChanged);
+            }
+        }
+    }
+}
