@@ -53,6 +53,8 @@ internal sealed class BrokerMachine : IWork, IFaultMachine
 
     public Plan Plan => _cluster.Plan;
 
+    public OracleSet Oracles => _cluster.Oracles;
+
     /// <summary>
     /// The number of active disk faults. While there are any, the node may refuse to start.
     /// </summary>
@@ -108,7 +110,11 @@ internal sealed class BrokerMachine : IWork, IFaultMachine
     {
         _startedWith = new(_properties);
         var tokens = _cluster.Plan.Security is null ? null : new SimTokens(shard);
-        var node = new Testbed.Node.Node(shard, Settings(), tokens);
+        var settings = Settings();
+        var node = new Testbed.Node.Node(shard, settings, tokens)
+        {
+            Store = StoreUrl.Of(settings.Values) is null ? null : _world.Store.Connect(Node.Shard!),
+        };
         node.Metadata.Watch(new MetadataWatcher(node.Metadata, Node.Id, _cluster));
         _cluster.Oracles.Audit?.Watch(Node, node, new Dictionary<string, string>(_properties));
         _cluster.Oracles.Shares?.Watch(Node.Shard!, node, _startedWith);

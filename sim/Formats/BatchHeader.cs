@@ -73,7 +73,7 @@ internal readonly record struct BatchHeader(
     }
 
     /// <summary>Returns null if the bytes are not a valid header.</summary>
-    private static BatchHeader? Read(ReadOnlySpan<byte> bytes)
+    public static BatchHeader? Read(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < HeaderBytes || bytes[FormatPosition] != Format)
         {

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
+using Testbed.Node.Replication;
 
 namespace Testbed.Sim.Oracles;
 
@@ -156,6 +157,9 @@ public sealed class OracleSet
     /// <summary>Null unless the plan has users of the schema registry.</summary>
     internal RegistryOracle? Registry { get; set; }
 
+    /// <summary>Null unless the brokers have an object store.</summary>
+    internal TierOracles? Tiers { get; set; }
+
     internal QuorumSteps Quorum { get; }
 
     internal TransactionSteps Transactions { get; }
@@ -180,10 +184,15 @@ public sealed class OracleSet
         _decisions.Check(_world, node, image);
         _images.Check(_world, node, image);
         _brokers.Check(_world, node, image);
+        Tiers?.OnMetadata();
         _losses.Check(_world, node, image);
         _steps.OnMetadata(_world, node, image);
         _world.Trace.Strict?.OnMetadata(node, image);
     }
+
+    /// <summary>Returns the log start offset for consumers; None if the replica cannot know it.</summary>
+    internal Offset StartOf(NodeId node, MetadataImage image, Partition replica) =>
+        Tiers?.StartOf(node, image, replica) ?? replica.Log.StartOffset;
 
     /// <summary>
     /// Whether all replicas of all partitions are in the ISR and have caught up completely.

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Linq;
+using Testbed.Node.Settings;
 using Testbed.Sim.Faults;
 
 namespace Testbed.Sim.Plans;
@@ -98,6 +99,10 @@ internal static class FaultCheck
         if (fault is CrashInRename && !plan.Disk.HasWindowsRules)
         {
             return "needs disk.hasWindowsRules, because other disks rename in one step";
+        }
+        if (fault is StoreFault && !plan.HasStore)
+        {
+            return $"needs brokers with {Setting.Tier.Url.Name}";
         }
         if (fault is AtEvent waiting)
         {

@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Quorum;
+using Testbed.Node.Settings;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Oracles;
 
@@ -121,6 +122,9 @@ public sealed record Plan
     /// </summary>
     internal bool IsRecreated(TopicPlan topic) =>
         Clients.Any(client => client is TopicLifePlan && client.Topic == topic.Name);
+
+    /// <summary>Whether the brokers use the simulated object store, whatever their URL says.</summary>
+    internal bool HasStore => Nodes.Any(static node => node.Settings.ContainsKey(Setting.Tier.Url.Name));
 
     /// <summary>Whether churners use the topic. Its records are not in the clients' histories.</summary>
     internal bool IsChurned(TopicPlan topic) =>

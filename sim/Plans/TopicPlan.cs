@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Text.Json.Serialization;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Controller;
 
 namespace Testbed.Sim.Plans;
 
@@ -45,6 +46,8 @@ public sealed record TopicPlan
     /// <summary>Whether cleanup.policy includes delete, which is the default.</summary>
     [JsonIgnore]
     public bool IsDeleted => !Configs.ContainsKey("cleanup.policy") || CleansBy("delete");
+
+    internal bool IsTiered => TieredTopics.IsEnabledIn(Configs);
 
     internal NewTopic ToCreate() => new(Name, Partitions, (short)Replicas) { Configs = [.. Configs] };
 

@@ -66,6 +66,11 @@ public sealed class PlanRun : IPlanRun
             _oracles.Audit ??= LogAudit.AddTo(World, plan);
             _oracles.Registry = RegistryOracle.AddTo(World, plan, _oracles.Audit);
         }
+        if (plan.HasStore)
+        {
+            _oracles.Audit ??= LogAudit.AddTo(World, plan);
+            _oracles.Tiers = TierOracles.AddTo(World, _oracles.Audit, () => _oracles.NewestMetadata);
+        }
         if (checksBrokers)
         {
             CoordinatorModels.AddTo(World, plan);
@@ -175,6 +180,7 @@ public sealed class PlanRun : IPlanRun
             World.AddNode(new NodeId(id), shard => _programs.StartReader(topic, shard));
         }
         Converge(readers, _expected.Done.Contains, "a topic could not be read back", deadline);
+        AwaitTiers(deadline);
         AwaitReplicas(deadline);
         if (World.Violation is null && World.Now < _until)
         {
@@ -210,8 +216,23 @@ public sealed class PlanRun : IPlanRun
 
     private void AwaitShareGroups(Instant deadline)
     {
+        Await(() => _oracles.Shares?.Unfinished(), deadline);
+        _oracles.Shares?.IsDrained = true;
+    }
+
+    private void AwaitTiers(Instant deadline)
+    {
+        if (_oracles.Tiers is { } tiers && World.Promises.Judges(TierOracles.Tidy, ExcuseForRecovery))
+        {
+            Await(() => tiers.Unfinished() is { } words ? new(TierOracles.Tidy, words) : null, deadline);
+        }
+    }
+
+    /// <summary>Runs until a check that is too expensive for each event finds nothing.</summary>
+    private void Await(Func<BrokenPromise?> unfinished, Instant deadline)
+    {
         const long LookEveryMs = 100;
-        while (World.Violation is null && World.Now < _until && _oracles.Shares?.Unfinished() is { } broken)
+        while (World.Violation is null && World.Now < _until && unfinished() is { } broken)
         {
             if (World.Now < deadline)
             {
@@ -226,8 +247,6 @@ public sealed class PlanRun : IPlanRun
                 break;
             }
         }
-
-        _oracles.Shares?.IsDrained = true;
     }
 
     private void AwaitReplicas(Instant deadline)

@@ -36,7 +36,8 @@ internal static class NothingLeaks
             var allowed = InUseMax + shard.ConnectionCount;
             var pins = machine.Running.Partitions.All.Where(static it => !it.Log.IsOffline)
                 .SelectMany(static it => it.Log.Store.Segments).Max(static it => (int?)it.PinCount);
-            var problem = shard.LeakedLeases() > allowed ? $"{shard.LeakedLeases()} rented buffers"
+            var buffers = shard.LeakedLeases() - (machine.Running.Tiers.Context?.Cache.BufferCount ?? 0);
+            var problem = buffers > allowed ? $"{buffers} rented buffers"
                 : spare.Count > allowed ? $"{spare.Count} deleted or repeated files, such as {spare[0].Path},"
                 : pins > allowed ? $"{pins} pins of one segment"
                 : null;

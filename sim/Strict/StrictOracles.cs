@@ -58,7 +58,7 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
         _records = new LeadersTakeRecords(cluster, Disturbances);
         _responses = new ResponsesArePrompt(cluster, Disturbances, _backlogs);
         _changes = new ChangesHaveCauses(cluster, Disturbances, _backlogs);
-        _settles = new ClusterSettles(cluster, Disturbances);
+        _settles = new ClusterSettles(cluster, Disturbances, _backlogs);
         _leaders = new LeadersKeepTheIsr(cluster);
         _decisions = new ControllerDecisions(cluster, Disturbances);
         _images = new ImagesAreComplete(cluster);

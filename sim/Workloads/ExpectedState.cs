@@ -29,7 +29,9 @@ public sealed class ExpectedState
         _world = world;
         _plan = plan;
         WorkEnd = new Instant(0).PlusMs(plan.DurationMs);
-        world.Trace.AddOracle(new RetentionOracle(this));
+        var retention = new RetentionOracle(this);
+        oracles.Tiers?.Deleting = retention.OnDeleting;
+        world.Trace.AddOracle(retention);
         world.Trace.AddOracle(new TombstonesStay(this));
         world.Trace.AddOracle(new CompactionLagOracle(this));
         world.Trace.AddOracle(new OffsetExpiryWatcher(this));
@@ -197,7 +199,7 @@ public sealed class ExpectedState
     internal long StartOf(ExpectedTopic topic, int partition)
     {
         var start = topic.Histories[partition].OwedFrom;
-        foreach (var node in _world.Nodes)
+        foreach (var node in topic.Plan.IsTiered ? [] : _world.Nodes)
         {
             start = long.Max(start, node.View?.Find(topic.Partition(partition))?.Start.Value ?? 0);
         }

@@ -1,3 +1,4 @@
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Models.Histories;
@@ -34,8 +35,13 @@ internal sealed class RetentionOracle(ExpectedState expected) : IOracle
         }
     }
 
+    /// <summary>For a tiered topic, whose deletions <see cref="TierOracles"/> judges.</summary>
+    public void OnDeleting(TopicPartition partition, Offset start) =>
+        expected.Find(partition.Topic)?.Histories.ElementAtOrDefault(partition.Partition)
+            ?.OnDeletedBelow(start.Value);
+
     private ExpectedTopic? UncompactedTopicOf(TopicPartition partition) =>
-        expected.Find(partition.Topic) is { Histories.Count: > 0 } topic
+        expected.Find(partition.Topic) is { Histories.Count: > 0, Plan.IsTiered: false } topic
         && expected.ExcuseFor(topic.Name) == Excuse.None
             ? topic
             : null;

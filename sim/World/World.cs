@@ -75,6 +75,9 @@ public sealed class World
 
     public SimNetwork Network { get; }
 
+    /// <summary>Created at the first use.</summary>
+    internal SimStore Store => field ??= new SimStore(this);
+
     /// <summary>Records which disks are damaged, so that oracles can relax their checks.</summary>
     public DamageLedger Damage { get; } = new();
 

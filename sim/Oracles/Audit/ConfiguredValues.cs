@@ -59,6 +59,8 @@ internal sealed record ConfiguredValues(
             Is("file.delete.delay.ms", log.FileDeleteDelayMs),
             Is("flush.messages", log.FlushMessages),
             Is("index.interval.bytes", log.IndexIntervalBytes),
+            Is("local.retention.bytes", log.LocalRetentionBytes, otherwise: "retention.bytes"),
+            Is("local.retention.ms", log.LocalRetentionMs, otherwise: "retention.ms"),
             Is("max.compaction.lag.ms", log.MaxCompactionLagMs),
             Is("max.message.bytes", rules.MaxMessageBytes),
             Is("message.timestamp.after.max.ms", rules.TimestampAfterMaxMs),
@@ -67,6 +69,7 @@ internal sealed record ConfiguredValues(
             Is("min.compaction.lag.ms", log.MinCompactionLagMs),
             Is("min.insync.replicas", partition.Settings.MinInSyncReplicas),
             Is("preallocate", $"{log.IsPreallocated}"),
+            Is("remote.storage.enable", $"{log.IsTiered}"),
             Is("retention.bytes", log.RetentionBytes),
             Is("retention.ms", log.RetentionMs),
             Is("segment.bytes", log.SegmentBytes),
@@ -81,6 +84,9 @@ internal sealed record ConfiguredValues(
 
     private (string, bool) Is(string name, long used) =>
         (name, long.Min(used, DurationMsMax) == Number(name));
+
+    private (string, bool) Is(string name, long used, string otherwise) =>
+        Is(Number(name) == -2 ? otherwise : name, used);
 
     private (string, bool) Is(string name, string used) =>
         (name, used.Equals(Text(name), StringComparison.OrdinalIgnoreCase));

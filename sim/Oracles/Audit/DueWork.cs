@@ -94,7 +94,7 @@ internal sealed class DueWork
             && segments.Skip(1).Sum(static segment => segment.SizeBytes) >= settings.RetentionBytes;
         return oldest.SizeBytes > 0 && end <= replica.Partition.HighWatermark
             && ((segments.Count > 1 && end <= replica.Log.StartOffset)
-                || (settings.IsDeleted && (isOld || isSurplus)));
+                || (settings is { IsDeleted: true, IsTiered: false } && (isOld || isSurplus)));
     }
 
     private static bool IsDirty(AuditedReplica replica, List<DiskSegment> segments)

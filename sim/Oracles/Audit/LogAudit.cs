@@ -47,6 +47,11 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
         return audit;
     }
 
+    /// <summary>Whether the audit knows each DeleteRecords request of the topic.</summary>
+    public bool Covers(string topic) => reportsDeletions(topic);
+
+    public bool WasUnclean(TopicPartition partition) => _unclean.Contains(partition);
+
     /// <summary>Call before a node boots, with the entries of its server.properties.</summary>
     public void Watch(SimNode machine, Testbed.Node.Node node, IReadOnlyDictionary<string, string> file) =>
         node.Metadata.Watch(_nodes[machine.Id.Value] = new AuditedNode(

@@ -14,29 +14,62 @@ internal sealed class StartHasReason
     public const string PromiseId = "R1";
 
     private readonly Dictionary<TopicPartition, Offset> _allowed = [];
+    private readonly Dictionary<TopicPartition, Offset> _uploaded = [];
+    private readonly Dictionary<TopicPartition, Offset> _offloaded = [];    // may be only in the object store
 
-    public void Allow(TopicPartition partition, Offset start) =>
-        _allowed[partition] = Offset.Max(_allowed.GetValueOrDefault(partition), start);
+    public Offset AllowedFor(TopicPartition partition) => _allowed.GetValueOrDefault(partition);
+
+    public void Allow(TopicPartition partition, Offset start) => Raise(_allowed, partition, start);
+
+    public void OnUploaded(TopicPartition partition, Offset end) => Raise(_uploaded, partition, end);
+
+    /// <summary>A partition that leaves tiered storage loses the records that were only there.</summary>
+    public void OnDiscarded(TopicPartition partition)
+    {
+        Allow(partition, _uploaded.GetValueOrDefault(partition));
+        _uploaded.Remove(partition);
+    }
 
     /// <summary>Call before the replica deletes the segments below its new log start offset.</summary>
     public string? Judge(AuditedReplica replica, List<DiskSegment> segments, Offset start)
     {
         var name = replica.Partition.Name;
         var restBytes = segments.Sum(static segment => (long)segment.SizeBytes);
-        foreach (var (segment, next) in segments.Zip(segments.Skip(1)))
+        var deleted = segments.Zip(segments.Skip(1)).TakeWhile(it => it.Second.Base <= start);
+        foreach (var (segment, next) in deleted)
         {
             restBytes -= segment.SizeBytes;
-            if (next.Base > start || (next.Base > _allowed.GetValueOrDefault(name)
-                && !replica.Settings.TakeLast(2).Any(one => MayExpire(replica, segment, restBytes, one))))
+            var recent = replica.Settings.TakeLast(2);
+            if (recent.Any(one => !one.IsTiered && MayExpire(replica, segment, restBytes, one)))
+            {
+                Allow(name, next.Base);
+            }
+            else if (next.Base <= _uploaded.GetValueOrDefault(name)
+                && recent.Any(one => one.IsTiered && MayExpire(replica, segment, restBytes, LocalOf(one))))
+            {
+                Raise(_offloaded, name, next.Base);
+            }
+            else if (next.Base > LocalMax(name))
             {
                 break;
             }
-            Allow(name, next.Base);
         }
-        var allowed = _allowed.GetValueOrDefault(name);
-        return start <= allowed ? null
-            : $"the log starts at {start}, but retention and DeleteRecords explain only {allowed}";
+        return start <= LocalMax(name) ? null
+            : $"the log starts at {start}, but retention and DeleteRecords explain only {LocalMax(name)}";
     }
+
+    private static void Raise(Dictionary<TopicPartition, Offset> offsets, TopicPartition name, Offset to) =>
+        offsets[name] = Offset.Max(offsets.GetValueOrDefault(name), to);
+
+    private static LogSettings LocalOf(LogSettings settings) => settings with
+    {
+        IsDeleted = true,
+        RetentionMs = settings.LocalRetentionMs,
+        RetentionBytes = settings.LocalRetentionBytes,
+    };
+
+    private Offset LocalMax(TopicPartition partition) =>
+        Offset.Max(AllowedFor(partition), _offloaded.GetValueOrDefault(partition));
 
     private static bool MayExpire(
         AuditedReplica replica, DiskSegment segment, long restBytes, LogSettings settings)

@@ -13,7 +13,7 @@ public static class PromiseCatalogue
     public static ImmutableArray<PromiseRow> Rows { get; } =
     [
         .. LogPromiseRows.Rows, .. FetchPromiseRows.Rows, .. TransactionPromiseRows.Rows,
-        .. RegistryPromiseRows.Rows, .. SharePromiseRows.Rows,
+        .. RegistryPromiseRows.Rows, .. SharePromiseRows.Rows, .. TierPromiseRows.Rows,
         .. ReplicationPromiseRows.Rows,
         .. QuorumPromiseRows.Rows, .. GroupPromiseRows.Rows, .. AccessPromiseRows.Rows,
         .. RunPromiseRows.Rows, .. ClientPromiseRows.Rows,

@@ -39,7 +39,7 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
     private CommittedTransactions? Transactions =>
         broker.Oracles.Transactions.Partitions.GetValueOrDefault(_partition.Name);
 
-    private long LogStart => _partition.Log.StartOffset.Value;
+    private long LogStart => broker.StartOf(_partition).Value;
 
     /// <summary>
     /// Call after the load, for each request, and when the group's configs may have changed.
@@ -154,6 +154,10 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
             return true;
         }
 
+        if (offset < _partition.Log.StartOffset.Value)
+        {
+            return broker.RemoteBatchOf(_partition, new(offset)) is not { IsControl: false };
+        }
         var batch = files.Segments().FindLast(it => it.Base.Value <= offset)?.Batches
             .Find(it => it.End.Value > offset);
         return offset < _partition.Log.EndOffset.Value

@@ -43,6 +43,13 @@ internal sealed class ShareBroker(
 
     public Partition? Find(TopicPartition name) => node.Partitions.Find(name.Topic, name.Partition);
 
+    /// <inheritdoc cref="OracleSet.StartOf"/>
+    public Offset StartOf(Partition replica) => oracles.StartOf(Id, node.Metadata.Image, replica);
+
+    /// <summary>Returns the batch of a tiered partition that has the offset in the object store.</summary>
+    public BatchHeader? RemoteBatchOf(Partition replica, Offset offset) =>
+        oracles.Tiers?.Find(node.Metadata.Image, replica.TopicId, replica.Name.Partition)?.Find(offset);
+
     public AuditedReplica? FilesOf(TopicPartition name) => IsAlive ? oracles.Audit!.Find(Id, name) : null;
 
     public ImmutableSortedDictionary<string, string> Configs(string group) =>

@@ -88,6 +88,7 @@ internal static class PlanFeatures
         },
 
         // Disks
+        new("tiers", OneIn: 5, TierDraw.AddTo) { Marks = TierDraw.Marks },
         new("metadata-disk", OneIn: 6, DiskFeatures.SeparateMetadata),
         new(FillingDisk.Named, OneIn: 6, DiskFeatures.Filling)
         {

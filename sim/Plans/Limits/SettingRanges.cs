@@ -30,6 +30,9 @@ internal static class SettingRanges
         "log.cleaner.threads", "controlled.shutdown.enable", "controller.quorum.auto.join.enable",
         "metadata.max.retention.",
 
+        // They must fit together, so TierDraw chooses them.
+        "remote.", "local.retention.",
+
         // They decide which losses are legal.
         "durability", "min.insync.replicas", "unclean.", "offsets.topic.replication.factor",
         "transaction.state.log.min.isr", "transaction.state.log.replication.factor",

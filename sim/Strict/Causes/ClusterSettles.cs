@@ -14,7 +14,7 @@ namespace Testbed.Sim.Oracles;
 /// Checks that a quiet cluster ends each passing state within seconds, while its clients keep working. The
 /// deadline at the end of a run is so long that a periodic check or a timeout could hide a missing step.
 /// </summary>
-internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
+internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances, Backlogs backlogs)
 {
     public const string PromiseId = "V4";
 
@@ -77,7 +77,7 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
                         var limitMs = LimitMs + cluster.World.Options.Knobs.FollowerListMaxAgeMs;
                         yield return ($"replica {id} of {name} counts as compacted to {known}", limitMs);
                     }
-                    if (OfReplica(topic, partition, id) is { } state)
+                    if (OfReplica(topic, partition, id) is { } state && !HasBacklog(id))
                     {
                         var progress = string.Concat(partition.Replicas.Select(it => Opening(it, image)));
                         yield return ($"replica {id} of {name} {state}{progress}", LimitMs);
@@ -158,6 +158,10 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
         return left > FewLogs ? $", while node {node} has {left} logs left to open" : "";
     }
 
+    /// <summary>A follower's next fetch and its next role wait for the writes of its last response.</summary>
+    private bool HasBacklog(int node) =>
+        backlogs.ExcuseFor(new NodeId(node), cluster.World.Now) != Excuse.None;
+
     private Partition? Find(int node, TopicImage topic, PartitionImage partition) =>
         cluster.Machine(node).Running?.Partitions.Find(topic.Id, partition.Index);
 
@@ -178,11 +182,16 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances)
             : !partition.Isr.Contains(id) ? "is outside the ISR"
             : !isComplete ? null
             : partition.IsReassigned ? "waits for the end of its reassignment"
-            : own.HighWatermark < log.EndOffset ? $"keeps its high watermark at {own.HighWatermark}"
+            : own.HighWatermark < CopiedEnd(topic, partition)
+                ? $"keeps its high watermark at {own.HighWatermark}"
             : log.StartOffset < leader.Log.StartOffset ? $"keeps its log start at {log.StartOffset}"
             : partition.DirectoryOf(id) != log.LogDir.Id ? "is in another directory than the metadata says"
             : null;
     }
+
+    /// <summary>A replica that lags is judged by its own progress.</summary>
+    private Offset CopiedEnd(TopicImage topic, PartitionImage partition) =>
+        partition.Replicas.Min(id => Find(id, topic, partition)?.Log.EndOffset ?? Offset.Zero);
 
     private bool MayBeThrottled(TopicImage topic) =>
         cluster.Oracles.NewestMetadata.Configs(new ConfigResource(ConfigResourceType.Topic, topic.Name)).Keys

@@ -45,4 +45,10 @@ internal enum ErrorCause
 
     /// <summary>A write of share state has waited for a timeout that is unusually short.</summary>
     ShortTimeout = 2048,
+
+    /// <summary>The request needs the object store, which a fault has lately hit.</summary>
+    StoreFault = 4096,
+
+    /// <summary>A consumer reads from a follower whose old records are in the object store.</summary>
+    Offloaded = 8192,
 }

@@ -23,7 +23,7 @@ internal static class ErrorCauses
         : error == ErrorCode.UnsupportedVersion && LacksShares(call, client) ? ErrorCause.Protocol
         : error == ConditionalAppend.Lost && IsConditional(call) ? ErrorCause.Protocol
         : error == ErrorCode.CoordinatorNotAvailable && HasShortTimeout(call) ? ErrorCause.Protocol
-        : OfBrokers(error);
+        : OfBrokers(error) | OfTiers(error);
 
     /// <summary>Whether the error tells of the cluster's state, whatever the request is.</summary>
     public static bool CannotBeProvoked(ErrorCode error) => error
@@ -89,6 +89,14 @@ internal static class ErrorCauses
         ErrorCode.FetchSessionIdNotFound => ErrorCause.EarlierFault | ErrorCause.Limit | ErrorCause.Change,
         ErrorCode.InvalidFetchSessionEpoch => ErrorCause.Fault,
         ErrorCode.ThrottlingQuotaExceeded or ErrorCode.MessageTooLarge => ErrorCause.Limit,
+        _ => ErrorCause.None,
+    };
+
+    private static ErrorCause OfTiers(ErrorCode error) => error switch
+    {
+        ErrorCode.OffsetNotAvailable or ErrorCode.LeaderNotAvailable or ErrorCode.RequestTimedOut =>
+            ErrorCause.StoreFault,
+        ErrorCode.NotLeaderOrFollower => ErrorCause.Offloaded,
         _ => ErrorCause.None,
     };
 

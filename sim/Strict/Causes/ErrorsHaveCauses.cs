@@ -93,6 +93,8 @@ internal sealed class ErrorsHaveCauses(
             | If(backlogs.ExcuseFor(call, since) != Excuse.None, ErrorCause.Backlog)
             | If(LeadersTakeRecords.WaitsForTheIsr(call), ErrorCause.SmallIsr)
             | If(HasMetShortTimeout(call), ErrorCause.ShortTimeout)
+            | If(StoreNeeds.MeetsTrouble(cluster, call), ErrorCause.StoreFault)
+            | If(StoreNeeds.IsBelowFollower(call), ErrorCause.Offloaded)
             | If(HasLimit(call), ErrorCause.Limit);
 
         static ErrorCause If(bool isSo, ErrorCause cause) => isSo ? cause : ErrorCause.None;

@@ -1,5 +1,6 @@
 using Testbed.Foundation;
 using Testbed.Models.Histories;
+using Testbed.Node.Replication;
 using Testbed.Node.Requests.Fetching;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
@@ -42,6 +43,7 @@ internal sealed class ResponsesArePrompt(Cluster cluster, Disturbances disturban
     private Excuse ExcuseFor(ServedCall call) => disturbances.ExcuseSince(call.BeganAt)
         .Or(Excuse.Change.If(Now.MsSince(disturbances.ChangedAt) <= ResponseMaxMs))
         .Or(Excuse.Change.If(LeadersTakeRecords.WaitsForTheIsr(call)))
+        .Or(Excuse.Fault.If(StoreNeeds.MeetsTrouble(cluster, call)))
         .Or(backlogs.ExcuseFor(call, call.BeganAt));
 
     /// <summary>A rebalance waits for the other members, and a new voter must catch up first.</summary>
@@ -83,10 +85,14 @@ internal sealed class ResponsesArePrompt(Cluster cluster, Disturbances disturban
         return replica.IsRemoved || replica.Log.IsOffline
             || (spec.CurrentLeaderEpoch >= 0 && spec.CurrentLeaderEpoch != replica.Epoch.Value)
             || resting.HighWatermark != replica.HighWatermark.Value
-            || resting.LogStartOffset != replica.Log.StartOffset.Value
+            || resting.LogStartOffset != StartFor(call, replica).Value
             || (cluster.Has(call.Sender)
                 && (follower is not { IsInIsr: true } || follower.End != replica.Log.WrittenEnd));
     }
+
+    private Offset StartFor(ServedCall call, Partition replica) => cluster.Has(call.Sender)
+        ? replica.Log.StartOffset
+        : cluster.Oracles.StartOf(call.Node, call.Server.Running!.Metadata.Image, replica);
 
     private static bool HasMetadata(ServedCall call, FetchRequest fetch) =>
         call.Server.Running?.Quorum is { } quorum && fetch.Topics is [{ Partitions: [var part] }]

@@ -71,7 +71,7 @@ internal sealed class ConfigDecisions(JudgedStep step, ConfigResource resource)
     private static void Judge(JudgedStep step, List<Alteration> all, List<ErrorCode> errors, bool isTrial)
     {
         var expected = new SortedDictionary<ConfigResource, SortedDictionary<string, string>>();
-        foreach (var (resource, configs) in step.Before.AllConfigs)
+        foreach (var (resource, configs) in step.Before.AllConfigs.Where(IsOfClients))
         {
             expected.Add(resource, new(configs, StringComparer.Ordinal));
         }
@@ -88,9 +88,13 @@ internal sealed class ConfigDecisions(JudgedStep step, ConfigResource resource)
         step.RequireSame(
             "the metadata",
             expected.SelectMany(static it => it.Value, static (it, config) => $"{it.Key} {config}"),
-            step.After.AllConfigs.SelectMany(
+            step.After.AllConfigs.Where(IsOfClients).SelectMany(
                 static it => it.Value, static (it, config) => $"{it.Key} {config}"));
     }
+
+    /// <summary><see cref="UnaskedChanges"/> judges the folders of tiered topics.</summary>
+    private static bool IsOfClients<T>(KeyValuePair<ConfigResource, T> configs) =>
+        configs.Key != TieredTopics.Resource;
 
     private bool TryAlter(List<Change> changes, bool isRepeated, ErrorCode error)
     {
@@ -115,6 +119,7 @@ internal sealed class ConfigDecisions(JudgedStep step, ConfigResource resource)
                 (isDenied, denial),
                 (isTopic && step.Before.Topic(resource.Name) is null, ErrorCode.UnknownTopicOrPartition),
                 (Number(ConfigSample.MinLag) > Number(ConfigSample.MaxLag), ErrorCode.InvalidConfig),
+                (isTopic && BreaksTiers(), ErrorCode.InvalidConfig),
                 .. _refusals,
             ]);
     }
@@ -152,6 +157,11 @@ internal sealed class ConfigDecisions(JudgedStep step, ConfigResource resource)
             (change.Operation != ConfigOperation.Set && sample.List is null, ErrorCode.InvalidConfig));
         _refusals.Add((Elements(_configs[change.Name]).Any(sample.Invalid.Contains), sample.Error));
     }
+
+    private bool BreaksTiers() => _configs.GetValueOrDefault("remote.storage.enable") == "true"
+        ? _configs.GetValueOrDefault("cleanup.policy", "").Contains("compact", StringComparison.Ordinal)
+        : TieredTopics.IsEnabledIn(step.Before.Configs(resource))
+            && _configs.GetValueOrDefault("remote.log.delete.on.disable") != "true";
 
     private long? Number(string name) =>
         long.TryParse(_configs.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var it) ? it : null;

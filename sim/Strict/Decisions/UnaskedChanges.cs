@@ -31,7 +31,11 @@ internal static class UnaskedChanges
         step.Require(
             before.Quotas == after.Quotas || api is ApiKey.AlterClientQuotas, "the quotas must stay");
         step.Require(
-            before.Features == after.Features || api is ApiKey.UpdateFeatures, "the levels must stay");
+            before.Features == after.Features || api is ApiKey.UpdateFeatures
+                || before.Features.Remove(Features.TieredStorage)
+                    .SequenceEqual(after.Features.Remove(Features.TieredStorage)),
+            "the levels must stay");
+        JudgeFolders(step);
         step.Require(
             before.NextProducerId == after.NextProducerId || api is ApiKey.AllocateProducerIds,
             "the next producer id must stay");
@@ -41,10 +45,29 @@ internal static class UnaskedChanges
         }
     }
 
+    /// <summary>A topic has one folder in the object store for as long as it is tiered.</summary>
+    private static void JudgeFolders(JudgedStep step)
+    {
+        var (before, after) = (step.Before, step.After);
+        var tiered = after.AllConfigs.Where(static it => TieredTopics.IsEnabledIn(it.Value))
+            .Select(it => after.Topic(it.Key.Name)!.Id).ToList();
+        var cluster = TieredTopics.ClusterFolder(before) ?? TieredTopics.ClusterFolder(after);
+        step.Require(
+            after.Configs(TieredTopics.Resource).Count == tiered.Count + (cluster is null ? 0 : 1)
+                && TieredTopics.ClusterFolder(after) == cluster
+                && tiered.TrueForAll(id => TieredTopics.FolderName(after, id) is { } name
+                    && name == (TieredTopics.FolderName(before, id) ?? name)),
+            "exactly the tiered topics must have their folders");
+        step.Require(
+            after.FeatureLevel(Features.TieredStorage) == int.Min(1, tiered.Count),
+            "the feature of tiered storage must be on exactly while a topic is tiered");
+    }
+
     /// <summary>Topics come and go with their configs. ELR needs a change of min.insync.replicas.</summary>
     private static void JudgeConfigs(JudgedStep step)
     {
-        foreach (var resource in step.Before.AllConfigs.Concat(step.After.AllConfigs).Select(it => it.Key))
+        var resources = step.Before.AllConfigs.Concat(step.After.AllConfigs).Select(static it => it.Key);
+        foreach (var resource in resources.Where(static it => it != TieredTopics.Resource))
         {
             var (old, now) = (step.Before.Configs(resource), step.After.Configs(resource));
             var isTopic = resource.Type == ConfigResourceType.Topic;

@@ -1,5 +1,8 @@
 using System;
+using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Node.Controller;
 using Testbed.Node.Replication;
 using Testbed.Sim.Plans;
@@ -31,6 +34,24 @@ internal sealed record Answer(ServedCall Call, Testbed.Node.Node Node, Plan Plan
             }
         }
         return ErrorCode.None;
+    }
+
+    public bool IsTiered(Partition replica) => TieredTopics.FolderName(Image, replica.TopicId) is not null;
+
+    /// <inheritdoc cref="OracleSet.StartOf"/>
+    public Offset StartOf(Partition replica) => Call.Server.Oracles.StartOf(Call.Node, Image, replica);
+
+    /// <summary>Returns the leader's confirmed manifest, or null.</summary>
+    public TierManifest? ManifestOf(Partition replica) =>
+        Call.Server.Oracles.Tiers?.ManifestOf(Call.Node, Image, replica);
+
+    /// <summary>Returns the leader epochs of the local log, and for a consumer those of both tiers.</summary>
+    public List<EpochStart> EpochsOf(Partition replica, bool isForFollower)
+    {
+        var remote = (isForFollower ? null : ManifestOf(replica))?.Epochs ?? [];
+        var older = remote.Where(it => it.Start < replica.Log.StartOffset).ToList();
+        var newer = replica.Log.Epochs.Starts.Where(it => older.TrueForAll(old => old.Epoch < it.Epoch));
+        return [.. older, .. newer];
     }
 
     public Partition? Replica(TopicImage? topic, int index) =>

@@ -1,5 +1,6 @@
 using System.Linq;
 using Testbed.Client;
+using Testbed.Foundation;
 using Testbed.Node.Replication;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -16,6 +17,8 @@ internal static class OffsetResponses
     private const long Earliest = -2;
     private const long MaxTimestamp = -3;
     private const long EarliestLocal = -4;
+    private const long LatestTiered = -5;
+    private const long EarliestPendingUpload = -6;
 
     public static string? Problem(Answer answer, IResponse response) => (answer.Call.Request, response) switch
     {
@@ -25,7 +28,8 @@ internal static class OffsetResponses
             .FirstOrDefault(static it => it is not null),
         (OffsetForLeaderEpochRequest request, OffsetForLeaderEpochResponse told) => Lines.Difference(
             request.Topics.SelectMany(
-                static it => it.Partitions, (it, one) => EpochEnd(answer, it.Topic, one)),
+                static it => it.Partitions,
+                (it, one) => EpochEnd(answer, it.Topic, one, request.ReplicaId >= 0)),
             told.Topics.SelectMany(
                 static it => it.Partitions,
                 static (it, one) =>
@@ -39,9 +43,9 @@ internal static class OffsetResponses
     /// <summary>
     /// Returns the latest epoch up to the asked one, and its end; -1 twice for a later epoch.
     /// </summary>
-    public static (int Epoch, long End) EndOf(Partition replica, int asked)
+    public static (int Epoch, long End) EndOf(Answer answer, Partition replica, int asked, bool isForFollower)
     {
-        var starts = replica.Log.Epochs.Starts;
+        var starts = answer.EpochsOf(replica, isForFollower);
         if (asked < 0 || !starts.Any(it => it.Epoch.Value >= asked))
         {
             return (-1, -1);
@@ -53,7 +57,10 @@ internal static class OffsetResponses
     }
 
     private static string EpochEnd(
-        Answer answer, string name, OffsetForLeaderEpochRequestOffsetForLeaderPartition asked)
+        Answer answer,
+        string name,
+        OffsetForLeaderEpochRequestOffsetForLeaderPartition asked,
+        bool isForFollower)
     {
         var topic = answer.Image.Topic(name);
         var error = Answer.FirstOf(
@@ -61,7 +68,7 @@ internal static class OffsetResponses
             (true, answer.RefusalOfReplica(
                 topic, asked.Partition, asked.CurrentLeaderEpoch, needsLeader: true)));
         var end = error == ErrorCode.None
-            ? EndOf(answer.Replica(topic, asked.Partition)!, asked.LeaderEpoch)
+            ? EndOf(answer, answer.Replica(topic, asked.Partition)!, asked.LeaderEpoch, isForFollower)
             : (-1, -1);
         return $"{name}-{asked.Partition} {error} {end}";
     }
@@ -98,7 +105,7 @@ internal static class OffsetResponses
             return null;
         }
         var (expected, epoch) = error == ErrorCode.None
-            ? Find(replica!, request, asked[0].Timestamp)
+            ? Find(answer, replica!, request, asked[0].Timestamp)
             : (-1, -1);
         return Lines.Difference(
             [$"{error}, offset {expected}, epoch {(answer.Version < 4 ? -1 : epoch)}"],
@@ -131,17 +138,23 @@ internal static class OffsetResponses
     }
 
     private static (long Offset, int Epoch) Find(
-        Partition replica, ListOffsetsRequest request, long timestamp)
+        Answer answer, Partition replica, ListOffsetsRequest request, long timestamp)
     {
-        var start = replica.Log.StartOffset;
-        var first = replica.Log.Epochs.Starts.Where(it => it.Start <= start).Select(static it => it.Epoch);
+        var isLocal = request.ReplicaId >= 0 || timestamp == EarliestLocal;
+        var manifest = isLocal ? null : answer.ManifestOf(replica);
         return timestamp switch
         {
             Latest when request.ReplicaId == -2 => (replica.Log.WrittenEnd.Value, replica.Epoch.Value),
             Latest => (BoundOf(replica, request), replica.Epoch.Value),
-            Earliest or EarliestLocal => (start.Value, first.LastOrDefault(replica.Epoch).Value),
+            Earliest or EarliestLocal => At(isLocal ? replica.Log.StartOffset : answer.StartOf(replica)),
+            LatestTiered when manifest is { Segments: [.., var last] } => At(last.End - 1),
+            EarliestPendingUpload when manifest is not null => At(manifest.End),
             _ => (-1, -1),
         };
+
+        (long, int) At(Offset offset) => (offset.Value, answer.EpochsOf(replica, isLocal)
+            .Where(it => it.Start <= offset).Select(static it => it.Epoch)
+            .LastOrDefault(replica.Epoch).Value);
     }
 
     private static long BoundOf(Partition replica, ListOffsetsRequest request) => request switch
@@ -156,8 +169,8 @@ internal static class OffsetResponses
         >= Earliest => 0,
         MaxTimestamp => 7,
         EarliestLocal => 8,
-        -5 => 9,
-        -6 => 11,
+        LatestTiered => 9,
+        EarliestPendingUpload => 11,
         _ => int.MaxValue,
     };
 

@@ -87,7 +87,7 @@ internal static class RecordResponses
         var topic = TopicOf(answer, named.Topic, named.TopicId);
         var error = Refusal(answer, request, topic, asked);
         var expected = error == ErrorCode.None
-            ? Read(answer.Replica(topic, asked.Partition)!, asked)
+            ? Read(answer, request, answer.Replica(topic, asked.Partition)!)
             : $"{error}";
         var (diverging, nearer) = (told.DivergingEpoch, told.PreferredReadReplica);
         var actual = told.ErrorCode != ErrorCode.None ? $"{told.ErrorCode}"
@@ -126,17 +126,24 @@ internal static class RecordResponses
     /// <summary>
     /// A client whose last epoch ends below its fetch offset learns where the logs diverge.
     /// </summary>
-    private static string Read(Partition replica, FetchRequestPartition asked)
+    private static string Read(Answer answer, FetchRequest request, Partition replica)
     {
+        var asked = request.Topics[0].Partitions[0];
+        var isFollower = int.Max(request.ReplicaId, request.ReplicaState.ReplicaId) >= 0;
+        var start = (isFollower ? replica.Log.StartOffset : answer.StartOf(replica)).Value;
         var (log, offset, last) = (replica.Log, asked.FetchOffset, asked.LastFetchedEpoch);
-        var (epoch, end) = OffsetResponses.EndOf(replica, last);
+        var (epoch, end) = OffsetResponses.EndOf(answer, replica, last, isFollower);
         var diverges = last >= 0 && (epoch < last || end < offset);
         if ((last >= 0 && epoch < 0)
-            || (!diverges && (offset < log.StartOffset.Value || offset > log.EndOffset.Value)))
+            || (!diverges && (offset < long.Max(start, 0) || offset > log.EndOffset.Value)))
         {
             return $"{ErrorCode.OffsetOutOfRange}";
         }
-        return $"{(log.StartOffset.Value, replica.LastStableOffset.Value, replica.HighWatermark.Value)}, "
+        if (!diverges && offset < log.StartOffset.Value && !replica.IsLeader)
+        {
+            return $"{ErrorCode.NotLeaderOrFollower}";    // only the leader reads the object store
+        }
+        return $"{(start, replica.LastStableOffset.Value, replica.HighWatermark.Value)}, "
             + $"diverging {(diverges ? (epoch, end) : (-1, -1))}";
     }
 

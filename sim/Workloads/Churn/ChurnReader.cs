@@ -93,9 +93,11 @@ internal sealed class ChurnReader(ClientContext client)
         var wantedMs = isForMax ? OffsetFinder.MaxTimestamp
             : long.Max(0, before[_random.Below(before.Count)].TimestampMs + _random.Between(-1, 1));
         var markers = leader.Batches().Where(static batch => batch.IsMarker).Select(static it => it.Base);
+        var localStart = leader.Log.StartOffset;
         var told = await _admin.ListOffset(leader.Partition.Name, wantedMs, isolation, TimeoutMs);
         var isFound = told.Offset != Offset.None;
         var isStored = !isFound || told.Offset >= end || markers.Contains(told.Offset)
+            || (told.Offset < localStart && leader.Settings.Exists(static it => it.IsTiered))
             || before.Exists(it => (it.Offset, it.TimestampMs) == (told.Offset, told.TimestampMs));
         var leastMs = isForMax ? long.Max(told.TimestampMs, 0) : wantedMs;
         var hasBetter = Records(leader, withAborted: true).Exists(it => it.Offset < end

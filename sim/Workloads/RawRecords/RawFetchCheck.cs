@@ -58,6 +58,9 @@ internal sealed class RawFetchCheck(
         var isInside = offset >= then.Start.Value && offset <= then.HighWatermark.Value;
         var (asked, epoch) = (position.Asked.CurrentLeaderEpoch, then.Epoch.Value);
         var now = topic.Leadership(broker, position.Log)!.View;
+
+        // A fetch does not wait for the object store beyond its own deadline.
+        var isRemote = topic.IsTiered && offset >= 0 && offset < now.Start.Value;
         return (reply?.ErrorCode ?? ErrorCode.None) switch
         {
             ErrorCode.FencedLeaderEpoch when asked >= 0 && asked < epoch => null,
@@ -68,12 +71,13 @@ internal sealed class RawFetchCheck(
                 $"has the high watermark {position.HighWatermark}, which is only {now.HighWatermark}",
             ErrorCode.None when reply is not null && reply.LastStableOffset != reply.HighWatermark =>
                 $"has the last stable offset {reply.LastStableOffset} without a transaction",
-            ErrorCode.None when offset < then.Start.Value || offset == RawPosition.BeyondEnd =>
+            ErrorCode.None when (offset < then.Start.Value && !isRemote) || offset == RawPosition.BeyondEnd =>
                 "has no error",
             ErrorCode.None when reply?.DivergingEpoch.EndOffset >= 0 => "denies a committed record's epoch",
             ErrorCode.None when position.HighWatermark < then.HighWatermark.Value =>
                 $"leaves the high watermark at {position.HighWatermark}, which was {then.HighWatermark}",
-            ErrorCode.None when offset < then.HighWatermark.Value && _isEmpty => "has no records",
+            ErrorCode.None when offset < then.HighWatermark.Value && _isEmpty && !isRemote =>
+                "has no records",
             ErrorCode.None or ErrorCode.KafkaStorageError or ErrorCode.NotLeaderOrFollower => null,
             ErrorCode.OffsetOutOfRange when !isInside => null,
             var error => $"is {error}",

@@ -29,13 +29,14 @@ internal sealed class RawLookups(RawTopic topic)
         });
     }
 
-    private static bool Agrees(RawLog log, long asked, long offset, long timestampMs, long committedEnd)
+    private bool Agrees(RawLog log, long asked, long offset, long timestampMs, long committedEnd)
     {
         var found = log.Records.GetValueOrDefault(offset);
         return asked switch
         {
             Latest =>
                 offset >= committedEnd && (offset == committedEnd || log.Records.ContainsKey(offset - 1)),
+            EarliestLocal when topic.IsTiered => offset <= log.Records.Keys.LastOrDefault(offset) + 1,
             Earliest or EarliestLocal => log.Records.Count == 0 || offset == log.Records.Keys[0],
             _ when offset < 0 => log.Below(committedEnd).All(one => one.TimestampMs < Math.Max(0, asked)),
             MaxTimestamp => found?.TimestampMs == timestampMs

@@ -26,6 +26,8 @@ internal sealed class RawTopic(ClientContext client, Cluster cluster, IReadOnlyL
 
     public string Name => logs[0].Partition.Topic;
 
+    public bool IsTiered => client.Expected.Topic(Name).Plan.IsTiered;
+
     public Uuid Id => cluster.Oracles.NewestMetadata.Topic(Name)?.Id ?? Uuid.Zero;
 
     public Excuse Excuse => client.Expected.ExcuseFor(Name);

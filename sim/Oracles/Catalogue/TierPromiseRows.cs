@@ -1,0 +1,23 @@
+using System.Collections.Immutable;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>Guarantees of tiered storage.</summary>
+internal static class TierPromiseRows
+{
+    public static ImmutableArray<PromiseRow> Rows { get; } =
+    [
+        PromiseRow.Oracle(
+            TierOracles.Readable,
+            "Each retained record that a replica lacks is in an object of the newest manifest.",
+            "TierOracles"),
+        PromiseRow.Oracle(
+            TierOracles.Retained,
+            "Only DeleteRecords and the retention of both tiers together delete remote records.",
+            "TierOracles, RemoteRetention"),
+        PromiseRow.Oracle(
+            TierOracles.Tidy,
+            "After the faults, closed segments move to the store, and each object there has an owner.",
+            "TierOracles"),
+    ];
+}

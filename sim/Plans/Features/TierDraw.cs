@@ -1,0 +1,116 @@
+using System.Collections.Generic;
+using System.Collections.Immutable;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Node.Settings;
+using Testbed.Sim.Faults;
+using Testbed.Sim.Runs;
+
+namespace Testbed.Sim.Plans;
+
+/// <summary>
+/// Gives the brokers an object store with faults, and tiers the topics that are not compacted. Local
+/// retention is so short that the ordinary clients read most old records from the store.
+/// </summary>
+internal static class TierDraw
+{
+    private const int FirstFault = 7_500_000;
+    private const int Switcher = 490;
+    private const long FaultMsMax = 5_000;
+
+    public static ImmutableArray<RequiredMark> Marks { get; } =
+    [
+        new("tier-read", 500), new("tier-searched", 500), new("tier-upload-in-parts", 500),
+        new("tier-upload-from-inside", 1_000), new("tier-upload-given-up", 500),
+        new("tier-manifest-failed", 500), new("tier-leader-deposed", 2_000),
+        new("tier-folder-emptied", 1_000), new("tier-cache-full", 2_000),
+    ];
+
+    private static TopicDeclarations Topic => Setting.Topic;
+
+    public static Plan AddTo(Plan plan, Prng random)
+    {
+        var topics = plan.Topics.Select(it => Fits(plan, it) ? Tiered(it, random) : it).ToList();
+        if (plan.Format?.MetadataVersion < MetadataVersions.WithControllers
+            || !topics.Exists(static topic => topic.IsTiered))
+        {
+            return plan;
+        }
+        string[] always = [nameof(Knobs.SegmentHalvings), nameof(Knobs.TierSweepMs)];
+        string[] often = [nameof(Knobs.TierBlockBytes), nameof(Knobs.TierPartBytes)];
+        foreach (var knob in always.Concat(often.Where(_ => random.Chance(1, 2))).ToList())
+        {
+            plan = PlanKnobs.Turn(plan, knob, random);
+        }
+        plan = plan with { Topics = topics };
+        var switches = random.Chance(1, 2) ? topics.Where(it => it.IsTiered && plan.IsChurned(it)) : [];
+        return plan with
+        {
+            Nodes = [.. plan.Nodes.Select(node => node.IsBroker ? WithStore(node, random) : node)],
+            Clients =
+            [
+                .. plan.Clients.Select(client => Fitted(client, topics)),
+                .. switches.Take(1).Select(topic => SwitcherOf(topic, random)),
+            ],
+            Faults = [.. plan.Faults.Concat(Faults(plan, random)).OrderBy(static fault => fault.AtMs)],
+        };
+    }
+
+    /// <summary>A churned topic has no history that depends on its policy.</summary>
+    private static bool Fits(Plan plan, TopicPlan topic) => !topic.IsCompacted || plan.IsChurned(topic);
+
+    /// <summary>The local limits are below each limit that plans give to the whole log.</summary>
+    private static TopicPlan Tiered(TopicPlan topic, Prng random)
+    {
+        var (local, whole) = random.Chance(1, 2)
+            ? (Topic.LocalRetentionMs, Topic.RetentionMs)
+            : (Topic.LocalRetentionBytes, Topic.RetentionBytes);
+        var most = topic.Number(whole.Name) is >= 0 and < 200 and var limit ? limit : 200;
+        return topic with
+        {
+            Configs = topic.Configs.SetItems(
+            [
+                new(Topic.RemoteStorageEnable.Name, "true"),
+                new(Topic.RemoteLogDeleteOnDisable.Name, "true"),
+                new(Topic.CleanupPolicy.Name, "delete"),
+                new(local.Name, $"{random.Between(0, most)}"),
+            ]),
+        };
+    }
+
+    private static NodePlan WithStore(NodePlan node, Prng random) => node with
+    {
+        Settings = node.Settings.SetItems(
+        [
+            new(Setting.Tier.Url.Name, "file:///simulated"),
+            new(Setting.Tier.TaskIntervalMs.Name, $"{random.Between(200, 1_200)}"),
+            new(Setting.Tier.CopierCount.Name, $"{random.Between(1, 10)}"),
+        ]),
+    };
+
+    private static ClientPlan Fitted(ClientPlan client, List<TopicPlan> topics) =>
+        client is ReconfigurerPlan { IsForBrokers: false } it
+        && topics.Exists(topic => topic.Name == it.Topic && topic.IsTiered)
+        && it.Choices.ContainsKey(Topic.CleanupPolicy.Name)
+            ? it with { Choices = it.Choices.Remove(Topic.CleanupPolicy.Name).SetItem("segment.ms", ["500"]) }
+            : client;
+
+    private static ReconfigurerPlan SwitcherOf(TopicPlan topic, Prng random) => new()
+    {
+        Id = Switcher,
+        Topic = topic.Name,
+        PauseMsMax = random.Between(1_000, 6_000),
+        Choices = TextOrder.Empty<IReadOnlyList<string>>()
+            .Add(Topic.RemoteStorageEnable.Name, ["true", "true", "false"]),
+    };
+
+    /// <summary>A store's faults must not disturb a quiet cluster, so each plan gets them.</summary>
+    private static IEnumerable<Fault> Faults(Plan plan, Prng random)
+    {
+        var brokers = plan.Nodes.Where(static node => node.IsBroker).Select(static node => node.Id);
+        var draw = new FaultDraw(random, [.. brokers], [], [], FaultMsMax);
+        return Enumerable.Range(FirstFault, random.Below(6))
+            .Select(id => StoreFault.Draw(draw) with { Id = id, AtMs = random.Below(plan.DurationMs) });
+    }
+}

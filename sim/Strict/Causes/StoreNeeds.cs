@@ -1,0 +1,42 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Node.Controller;
+using Testbed.Sim.Runs;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Tells which requests depend on the object store. Its faults excuse no other request, so that they cannot
+/// delay a write or a local read unnoticed.
+/// </summary>
+internal static class StoreNeeds
+{
+    /// <summary>A leader's longest pause after a failure, and the requests that follow it.</summary>
+    private const long RecoveryMs = 2_500;
+
+    private const long Latest = -1;
+
+    public static bool MeetsTrouble(Cluster cluster, ServedCall call) =>
+        cluster.Oracles.Tiers is not null && cluster.World.Store.TroubledUntil != default
+        && call.BeganAt <= cluster.World.Store.TroubledUntil.PlusMs(RecoveryMs)
+        && TopicsOf(call).Any(name => IsTiered(call, name));
+
+    /// <summary>Whether a consumer asks a follower for records that only the leader can read.</summary>
+    public static bool IsBelowFollower(ServedCall call) =>
+        call.Request is FetchRequest { RackId.Length: > 0 } && call.Server.Running is { } node
+        && node.Partitions.All.Any(static it => !it.IsLeader && it.Log.Settings.IsTiered
+            && it.Log.StartOffset.Value > 0);
+
+    private static IEnumerable<string> TopicsOf(ServedCall call) => call.Request switch
+    {
+        DeleteRecordsRequest request => request.Topics.Select(static topic => topic.Name),
+        ListOffsetsRequest { ReplicaId: < 0 } request => request.Topics
+            .Where(static topic => topic.Partitions.Exists(static it => it.Timestamp != Latest))
+            .Select(static topic => topic.Name),
+        _ => [],
+    };
+
+    private static bool IsTiered(ServedCall call, string topic) => call.Server.Running is { } node
+        && TieredTopics.IsEnabledIn(node.Metadata.Image.Configs(new(ConfigResourceType.Topic, topic)));
+}

@@ -1,0 +1,92 @@
+using System;
+using System.Collections.Generic;
+using Testbed.Foundation;
+
+namespace Testbed.Sim;
+
+/// <summary>One incarnation's access to the <see cref="SimStore"/>.</summary>
+internal sealed class ShardStore(SimStore store, SimShard shard) : IObjectStore
+{
+    private readonly SimBucket _bucket = store.Bucket;
+
+    public string Name => "file:///simulated";
+
+    public EngineOp<StoreResult> Put(string key, ReadOnlyMemory<byte> content)
+    {
+        var bytes = content.ToArray();
+        if (shard.IsAlive)
+        {
+            store.Sending?.Invoke(shard.Id.Node, key, bytes);
+        }
+        return Send("put", key, () => _bucket.Put(key, bytes));
+    }
+
+    public EngineOp<StoreResult> Read(string key, long offset, Memory<byte> into)
+    {
+        var read = new EngineOp<StoreResult>(shard);
+        Tell("read", key);
+        store.Send(shard, () => _bucket.Objects.GetValueOrDefault(key), (content, outcome) =>
+        {
+            var rest = content.AsSpan((int)long.Min(offset, content?.Length ?? 0));
+            var count = int.Min(rest.Length, into.Length);
+            rest[..count].CopyTo(into.Span);
+            var isMissing = outcome.IsOk && content is null;
+            read.Complete(isMissing ? StoreResult.NotFound : outcome with { Count = count });
+        });
+        return read;
+    }
+
+    public EngineOp<StoreResult> Delete(string key) => Send("delete", key, () => _bucket.Delete(key));
+
+    public EngineOp<StoreListing> List(StoreEntryKind kind, string folder, string? page)
+    {
+        var listed = new EngineOp<StoreListing>(shard);
+        Tell("list", folder);
+        store.Send(
+            shard,
+            () => _bucket.List(kind, folder, page),
+            (listing, outcome) => listed.Complete(listing ?? new StoreListing(outcome, [])));
+        return listed;
+    }
+
+    public EngineOp<StoreResult> BeginUpload(string key) =>
+        Send("begin", key, () => _bucket.BeginUpload(key));
+
+    public EngineOp<StoreResult> PutPart(StoreUpload upload, int number, ReadOnlyMemory<byte> content)
+    {
+        var bytes = content.ToArray();
+        return Send("part", upload.Key, () => _bucket.PutPart(upload, number, bytes));
+    }
+
+    public EngineOp<StoreResult> CompleteUpload(StoreUpload upload, IReadOnlyList<string> tags)
+    {
+        string[] sent = [.. tags];
+        return Send("complete", upload.Key, () => _bucket.CompleteUpload(upload, sent));
+    }
+
+    public EngineOp<StoreResult> AbortUpload(StoreUpload upload) =>
+        Send("abort", upload.Key, () => _bucket.AbortUpload(upload));
+
+    private EngineOp<StoreResult> Send(string verb, string key, Func<StoreResult> apply)
+    {
+        var sent = new EngineOp<StoreResult>(shard);
+        Tell(verb, key);
+        store.Send(shard, apply, (result, outcome) => sent.Complete(outcome.IsOk ? result : outcome));
+        return sent;
+    }
+
+    private void Tell(string verb, string key) =>
+        shard.Trace.EmitIfListening(new StoreRequestSent(verb, key));
+}
+
+/// <summary>A node has sent a request to the simulated object store.</summary>
+internal readonly record struct StoreRequestSent(string Verb, string Key) : ITraceEvent
+{
+    public string Name => "store-request-sent";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("verb", Verb);
+        fields.Add("key", Key);
+    }
+}
