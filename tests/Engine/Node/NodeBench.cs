@@ -63,6 +63,8 @@ internal sealed class NodeBench
 
     public SimNode Machine => World.Node(Broker);
 
+    public Testbed.Node.Node Node => _node!;
+
     public NodeStatus Status => _node!.Describe(isComplete: true);
 
     /// <summary>Replaces the settings for the next start. The machine keeps its disks.</summary>
@@ -247,7 +249,8 @@ internal sealed class NodeBench
 
     private async EngineTask Boot(IShard shard)
     {
-        _node = new Testbed.Node.Node(shard, _settings);
+        var store = StoreUrl.Of(_settings.Values) is null ? null : World.Store.Connect((SimShard)shard);
+        _node = new Testbed.Node.Node(shard, _settings) { Store = store };
         var problem = _node.Listen();
         Outcome = problem is not null ? new BootOutcome(problem) : await _node.Boot();
     }

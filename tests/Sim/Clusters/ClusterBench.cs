@@ -54,6 +54,9 @@ internal sealed class ClusterBench
 
     public IReadOnlyList<NodeId> Ids { get; }
 
+    /// <summary>Gives a node with remote.log.storage.url its store, from its next start on.</summary>
+    public Func<NodeId, SimStore?> StoreOf { get => field ??= _ => World.Store; set; }
+
     public ClusterClient Cluster { get; private set; } = null!;
 
     public Admin Admin { get; private set; } = null!;
@@ -263,7 +266,8 @@ internal sealed class ClusterBench
         }
         var reading = NodeSettingsReader.Read(given, $"n{id}");
         Assert.Empty(reading.Errors);
-        var node = new Testbed.Node.Node(shard, reading.Settings!);
+        var store = StoreUrl.Of(reading.Settings!.Values) is null ? null : StoreOf(shard.Id.Node);
+        var node = new Testbed.Node.Node(shard, reading.Settings) { Store = store?.Connect((SimShard)shard) };
         Assert.Null(node.Listen());
         var outcome = await node.Boot();
         Assert.Null(outcome.Problem);

@@ -1,0 +1,108 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Log;
+using Testbed.Node.Replication;
+using Testbed.Sim;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+using Testbed.Wire.Records;
+using Xunit;
+
+namespace Testbed.Tests.Engine.Node.Tiers;
+
+/// <summary>A node with a tiered topic, in which each record is a segment of its own.</summary>
+internal sealed class TieredBench
+{
+    public const string Topic = "t";
+    public const string Url = "remote.log.storage.url=file:///simulated";
+
+    public TieredBench(int count, params string[] configs)
+    {
+        Node.CreateTopic(Node.Connect(), "plain");
+        Node.CreateTopic(
+            Node.Connect(),
+            Topic,
+            1,
+            ["remote.storage.enable=true", "local.retention.ms=0", "segment.ms=1", .. configs]);
+        Offload(count);
+    }
+
+    public NodeBench Node { get; } = new(
+        1, Url, "remote.log.manager.task.interval.ms=200", "log.segment.delete.delay.ms=0");
+
+    public SimStore Store => Node.World.Store;
+
+    public PartitionLog Log => Node.Node.Partitions.Find(Topic, 0)!.Log;
+
+    public IEnumerable<string> TopicKeys => Store.Bucket.Keys.Where(static key => key.Contains("/topics/"));
+
+    /// <summary>Writes records whose values are their offsets, and waits until none is local.</summary>
+    public void Offload(int count)
+    {
+        var client = Node.Connect();
+        for (var i = 0; i < count; i++)
+        {
+            var response = Node.Ask<ProduceResponse>(client, Node.Produce(Topic, $"{Log.EndOffset}"), 9);
+            Assert.Equal(ErrorCode.None, response.Responses[0].PartitionResponses[0].ErrorCode);
+            Node.RunForMs(2);
+        }
+        while (Log.StartOffset < Log.EndOffset)
+        {
+            var start = Log.StartOffset;
+            Node.Until(() => Log.StartOffset > start);
+        }
+        Node.RunForMs(500);
+    }
+
+    public StoreTrouble BreakStore(StoreEffect effect = StoreEffect.Failing, long delayMsMax = 0)
+    {
+        Store.Troubles.Add(new StoreTrouble(static _ => true, effect, 100, delayMsMax));
+        return Store.Troubles[^1];
+    }
+
+    public FetchResponsePartitionData Fetch(long offset) => Node
+        .Ask<FetchResponse>(Node.Connect(), NodeBench.Fetch(Topic, offset, waitMs: 500), 12)
+        .Responses[0].Partitions[0];
+
+    /// <summary>Returns the offset of the first batch that a fetch gets.</summary>
+    public long Read(long offset)
+    {
+        var part = Fetch(offset);
+        Assert.Equal(ErrorCode.None, part.ErrorCode);
+        Assert.True(new RecordBatchReader(part.Records.Memory.Span).TryRead(out var batch));
+        return batch.BaseOffset;
+    }
+
+    public (ErrorCode Error, long Offset) ListOffset(long timestamp)
+    {
+        var request = new ListOffsetsRequest
+        {
+            ReplicaId = -1,
+            Topics = [new() { Name = Topic, Partitions = [new() { Timestamp = timestamp }] }],
+        };
+        var found = Node.Ask<ListOffsetsResponse>(Node.Connect(), request, 11).Topics[0].Partitions[0];
+        return (found.ErrorCode, found.Offset);
+    }
+
+    public ErrorCode Skip(int count, long expectedEnd)
+    {
+        var topic = new ProduceRequestTopicProduceData
+        {
+            TopicId = Node.Node.Metadata.Image.Topic(Topic)!.Id,
+            PartitionData = [ConditionalAppend.Skipping(count, expectedEnd)],
+        };
+        var request = new ProduceRequest { Acks = -1, TimeoutMs = 5_000, TopicData = [topic] };
+        return Node.Ask<ProduceResponse>(Node.Connect(), request, 13)
+            .Responses[0].PartitionResponses[0].ErrorCode;
+    }
+
+    public ErrorCode DeleteBelow(long offset)
+    {
+        var request = new DeleteRecordsRequest
+        {
+            TimeoutMs = 2_000,
+            Topics = [new() { Name = Topic, Partitions = [new() { Offset = offset }] }],
+        };
+        return Node.Ask<DeleteRecordsResponse>(Node.Connect(), request, 2).Topics[0].Partitions[0].ErrorCode;
+    }
+}

@@ -1,0 +1,58 @@
+using System.Collections.Generic;
+
+namespace Testbed.Tests.Planted;
+
+/// <summary>The bugs that the simulator must find in tiered storage.</summary>
+internal static class PlantedTierBugs
+{
+    private const string Manifest = "engine/Log/Tiers/TierManifest.cs";
+    private const string Upkeep = "engine/Node/Tiers/TierUpkeep.cs";
+
+    public static IReadOnlyList<PlantedBug> All { get; } =
+    [
+        // Uploaded segments that are also local count twice toward retention.bytes (KAFKA-20732).
+        new("tier-size-counted-twice", ["tier-retained"], [
+            new(
+                Manifest,
+                "var kept = From(",
+                "all.AddRange(local.Where(it => it.End <= End)"
+                    + ".Select(it => it with { Base = End, End = End }));\n"
+                    + "var kept = From("),
+        ]),
+
+        // The expired segments of an earlier leader epoch are never deleted (KAFKA-16511).
+        new("tier-old-epoch-leaks", ["tier-tidy"], [
+            new(Upkeep, "id.Epoch <= stamp.Epoch", "id.Epoch == stamp.Epoch"),
+        ]),
+
+        // Expired objects are deleted before the new log start offset is stored (KAFKA-15352).
+        new("tier-deleted-before-its-start", ["tier-readable"], [
+            new(
+                Upkeep,
+                "await ApplyRetention();",
+                "await ApplyRetention();\n"
+                    + "await Sweep(leader.Wanted!, leader.Manifests.Confirmed, StoreEntryKind.Objects);"),
+        ]),
+
+        // A restarted leader takes its first local segment for the start of the log (KAFKA-15351).
+        new("tier-start-reset-to-local", ["tier-retained"], [
+            new(
+                "engine/Node/Tiers/TierLeader.cs",
+                "fitted.Segments.IsEmpty ? fitted.From(log.StartOffset) : fitted",
+                "fitted.From(log.StartOffset)"),
+        ]),
+
+        // Batches come from the store, and their aborted transactions do not (Redpanda 7043).
+        new("tier-aborts-not-read", [], [
+            new(
+                "engine/Node/Requests/Fetching/FetchReading.cs",
+                "IsReadCommitted ? slice.Aborted : []",
+                "[]"),
+        ]),
+
+        // A leader does not look for a later one after it has written its manifest.
+        new("tier-deposed-leader-goes-on", ["tier-readable"], [
+            new("engine/Log/Tiers/ManifestWriter.cs", "?.Epoch > epoch);", "?.Epoch > epoch) && false;"),
+        ]),
+    ];
+}
