@@ -172,4 +172,22 @@ internal static class NetLimits
 
     /// <summary>The maximum size of a keystore, a key set or a response of an OAuth provider.</summary>
     public const int SecurityFileMaxBytes = 4 * 1024 * 1024;
+
+    /// <summary>The time limit of an operation of an object store, without the time for its data.</summary>
+    public const int StoreTimeoutMs = 30_000;
+
+    /// <summary>The slowest transfer that an operation of a store waits for: a MiB in four seconds.</summary>
+    public const int StoreBytesPerMsMin = 256;
+
+    /// <summary>Joining a part of an upload gets the time of a transfer of this size.</summary>
+    public const int StoreJoinedPartBytes = 1024 * 1024;
+
+    /// <summary>The most entries in a page of a store's listing. S3 returns no more.</summary>
+    public const int StorePageEntries = 1_000;
+
+    /// <summary>The most threads of a folder store. Reads need some beside ten segments' copies.</summary>
+    public const int FolderThreadsMax = 16;
+
+    /// <summary>The bytes that a folder store reads or writes in one call.</summary>
+    public const int FolderChunkBytes = 256 * 1024;
 }

@@ -36,6 +36,9 @@ public sealed record ShardOptions
     /// <summary>Hands a listener the socket that has reserved its port, or null.</summary>
     internal Func<int, Socket?>? TakeReserved { get; init; }
 
+    /// <summary>Creates the driver for a node's s3:// store. Null if the host has no client for S3.</summary>
+    internal Func<StoreAccess, IStoreDriver>? OpenS3 { get; init; }
+
     /// <summary>The heap's limit, from the runtime's settings, the container or the machine.</summary>
     internal MemoryBudget Memory { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 }

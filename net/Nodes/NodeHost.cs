@@ -30,6 +30,7 @@ public sealed class NodeHost : IAsyncDisposable
     private readonly IReadOnlyList<DirectoryStatus> _refused;  // the others, which the engine never sees
     private readonly ShardHost _shard;
     private readonly SecurityProvider _security;
+    private readonly HostedStore? _store;
     private readonly DirectoryClaims _claims = new();
     private readonly TaskCompletionSource<string> _mustEnd =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -49,6 +50,9 @@ public sealed class NodeHost : IAsyncDisposable
         });
         _security =
             new SecurityProvider(problem => _shard.Post(() => trace.Emit(new SecurityReloaded(problem))));
+        _store = StoreUrlOf(settings) is { } url
+            ? HostedStore.Open(_shard, new(url, settings.Values) { MaintainsFolder = true }, options.OpenS3)
+            : null;
     }
 
     public string ClusterId => _node!.ClusterId;
@@ -99,6 +103,10 @@ public sealed class NodeHost : IAsyncDisposable
     {
         // The node's threads inherit this culture. The caller keeps its own, because this method is async.
         CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
+        if (StoreUrlOf(settings) is { Bucket: not null } && shard.OpenS3 is null)
+        {
+            return new NodeStart(null, HostedStore.NoS3);
+        }
         var preflight = new DirectoryPreflight(settings);
         if (preflight.Run() is { } found)
         {
@@ -254,6 +262,7 @@ public sealed class NodeHost : IAsyncDisposable
         _shard.Stop();
         await _shard.Completion.ConfigureAwait(false);
         _security.Dispose();
+        _store?.Dispose();
     }
 
     private async Task<string?> Begin(Func<NodeHost, string?> onListening)
@@ -267,7 +276,11 @@ public sealed class NodeHost : IAsyncDisposable
                 shard.Trace.Emit(certificate);
             }
             _node = unusable is null
-                ? new Testbed.Node.Node(shard, _settings, _security) { HostTroubles = Troubles }
+                ? new Testbed.Node.Node(shard, _settings, _security)
+                {
+                    HostTroubles = Troubles,
+                    Store = _store,
+                }
                 : null;
             listening.SetResult(unusable?.Message ?? _node!.Listen());
         });
@@ -279,6 +292,7 @@ public sealed class NodeHost : IAsyncDisposable
             _isFailureTemporary = unusable?.IsTemporary ?? true;
             return problem;
         }
+        _store?.Start();
         var booted = NewCompletion();
         _shard.Post(() => _ = Boot(booted));
         return await FirstOf(booted.Task).ConfigureAwait(false);
@@ -334,6 +348,9 @@ public sealed class NodeHost : IAsyncDisposable
         _isFailureTemporary = true;
         return $"the node failed during startup: {error?.ToString() ?? "it was stopped"}";
     }
+
+    private static StoreUrl? StoreUrlOf(NodeSettings settings) =>
+        settings.IsBroker ? StoreUrl.Of(settings.Values) : null;
 
     private static TaskCompletionSource<string?> NewCompletion() =>
         new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -15,4 +15,7 @@ internal interface IHostProgram
 
     /// <summary>Called before the OTLP export starts.</summary>
     void LoadExport();
+
+    /// <summary>Called before the first request to S3.</summary>
+    void LoadS3();
 }

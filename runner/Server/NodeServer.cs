@@ -6,6 +6,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
+using Testbed.Foundation;
 using Testbed.Net;
 using Testbed.Node.Requests.Monitoring;
 using Testbed.Node.Settings;
@@ -139,8 +140,13 @@ public sealed class NodeServer : IAsyncDisposable
         var server = new NodeServer(settings, log, options);
         try
         {
-            var trace = new RealTrace { Listener = server._monitor };
-            var started = await NodeHost.StartObserved(settings, trace, server.OnListening, cancel);
+            var shard = new ShardOptions
+            {
+                Id = new ShardId(settings.NodeId, 0),
+                Trace = new RealTrace { Listener = server._monitor },
+                OpenS3 = server.OpenS3,
+            };
+            var started = await NodeHost.StartOn(shard, settings, server.OnListening, cancel);
             if (started.Problem is { } problem)
             {
                 throw new CommandException(problem, started.IsTemporary ? ExitCode.Failed : ExitCode.Usage);
@@ -193,6 +199,12 @@ public sealed class NodeServer : IAsyncDisposable
         variables.Check();
         _monitor.Program?.LoadExport();
         return OtlpExport.Start(variables, _settings.NodeId, _monitor, _logger);
+    }
+
+    private IStoreDriver OpenS3(StoreAccess access)
+    {
+        _monitor.Program?.LoadS3();
+        return StoreSession.OpenS3(access);
     }
 
     /// <summary>Binds the HTTP addresses. Returns an error message that ends the start, or null.</summary>

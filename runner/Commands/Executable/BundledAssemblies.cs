@@ -20,6 +20,9 @@ internal static class BundledAssemblies
     /// <summary>Early loading leaves this many file descriptors to the node and its web server.</summary>
     private const int SpareDescriptors = 320;
 
+    /// <summary>Only a node with an s3:// store needs these assemblies.</summary>
+    private const string S3 = "AWSSDK";
+
     // Most nodes need neither, and together they take 200 file descriptors.
     private static readonly string[] Web =
         ["Microsoft.AspNetCore", "Microsoft.Extensions.Hosting", "Microsoft.Extensions.Options"];
@@ -52,7 +55,7 @@ internal static class BundledAssemblies
         {
             return false;
         }
-        LoadReferences(Own, Export, []);
+        LoadReferences(Own, [.. Export, S3], []);
         return true;
     }
 
@@ -60,14 +63,22 @@ internal static class BundledAssemblies
     {
         if (IsSingleFile)
         {
-            LoadReferences(Own, ["Microsoft.AspNetCore"], []);
+            LoadReferences(Own, ["Microsoft.AspNetCore", S3], []);
+        }
+    }
+
+    public static void LoadS3()
+    {
+        if (IsSingleFile)
+        {
+            LoadReferences(typeof(StoreSession).Assembly, [.. Web, .. Export], []);
         }
     }
 
     private static void Load(bool isNode)
     {
         Thread.Sleep(DelayMs);
-        LoadReferences(Own, [.. Web, .. Export, .. isNode ? Simulator : []], [], WaitForDescriptors);
+        LoadReferences(Own, [.. Web, .. Export, S3, .. isNode ? Simulator : []], [], WaitForDescriptors);
     }
 
     /// <summary>An assembly keeps its descriptors for ever, so it must not take the node's reserve.</summary>

@@ -17,4 +17,6 @@ internal sealed class HostProgram : IHostProgram
     public bool TryLoadWeb() => BundledAssemblies.TryLoadWeb();
 
     public void LoadExport() => BundledAssemblies.LoadExport();
+
+    public void LoadS3() => BundledAssemblies.LoadS3();
 }
