@@ -76,6 +76,14 @@ install_wine() {
     command -v wine >/dev/null || { [[ $(uname -m) == x86_64 ]] && apt_install wine wine64; }
 }
 
+# The S3 server of the tests. Debian has no package of it.
+install_seaweedfs() {
+    local folder=$PWD/artifacts/seaweedfs
+    [[ -n ${TESTBED_SEAWEEDFS:-} || -x $folder/bin/weed ]] || command -v weed >/dev/null ||
+        { command -v micromamba >/dev/null &&
+            retry micromamba create -q -y -p "$folder" --override-channels -c conda-forge seaweedfs; }
+}
+
 install_node_client() {
     retry npm ci --prefix tests/Interop/node --no-audit --no-fund
 }

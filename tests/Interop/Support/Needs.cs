@@ -23,6 +23,7 @@ internal enum Need
     Chromium = 1 << 11,
     Prometheus = 1 << 12,
     FakeTime = 1 << 13,
+    S3 = 1 << 14,
 }
 
 /// <summary>CI installs most clients, so a missing one of these fails its tests there.</summary>
@@ -45,6 +46,7 @@ internal static class Needs
         Need.Chromium => Clients.Find(Clients.Chromium).SkipReason,
         Need.Prometheus => Clients.Find(Clients.Prometheus).SkipReason,
         Need.FakeTime => Clients.Find(Clients.FakeTime).SkipReason,
+        Need.S3 => S3Server.Absence,
         _ => throw new ArgumentOutOfRangeException(nameof(need)),
     };
 

@@ -17,6 +17,7 @@ internal enum Need
     KafkaDumps = 1 << 2,
     IPv6 = 1 << 3,
     Interrupt = 1 << 4,
+    S3 = 1 << 5,
 }
 
 /// <summary>Finds out whether a need is met.</summary>
@@ -38,6 +39,7 @@ internal static class Needs
         Need.Interrupt => IgnoresInterrupt()
             ? "SIGINT is ignored here: run the tests in the foreground"
             : null,
+        Need.S3 => S3Server.Absence,
         _ => throw new ArgumentOutOfRangeException(nameof(need)),
     };
 

@@ -43,6 +43,8 @@ internal sealed class TestbedProcess : IDisposable
         _errors = _process.StandardError.ReadToEndAsync();
     }
 
+    public int Id => _process.Id;
+
     /// <summary>Its standard input, left open until the test closes it.</summary>
     public Stream Input => _process.StandardInput.BaseStream;
 
