@@ -119,10 +119,12 @@ internal sealed class S3Connector(StoreAccess access) : IDisposable
     /// differs in the NuGet package. Null leaves other roles to the SDK, which alone has their source.
     /// </summary>
     private static AmazonSecurityTokenServiceClient? TokenServiceOf(CreateInstanceContext context) =>
-        context.SecurityTokenServiceClientContextData is
-        {
-            Action: SecurityTokenServiceClientContext.ActionContext.AssumeRoleWithWebIdentityCredentials,
-        } wanted
+        context.SecurityTokenServiceClientContextData is { } wanted && HasWebIdentity()
             ? new AmazonSecurityTokenServiceClient(new AnonymousAWSCredentials(), wanted.Region)
             : null;
+
+    /// <summary>The SDK prefers these variables to a profile. Its context names the wrong action.</summary>
+    private static bool HasWebIdentity() =>
+        Environment.GetEnvironmentVariable("AWS_WEB_IDENTITY_TOKEN_FILE") is { Length: > 0 }
+        && Environment.GetEnvironmentVariable("AWS_ROLE_ARN") is { Length: > 0 };
 }

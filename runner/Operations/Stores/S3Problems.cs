@@ -18,8 +18,8 @@ internal static class S3Problems
 {
     public const string NoRegion = $"the bucket's region is unknown; set {Region}, or AWS_REGION";
 
-    public const string NoCredentials = $"no credentials for S3 were found; set {Keys}, or provide them "
-        + "through AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, an AWS profile or the machine's role";
+    public const string NoCredentials = $"no usable credentials for S3 were found; set {Keys}, or provide "
+        + "them through AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, an AWS profile or the machine's role";
 
     public const string WrongRange = $"the server has not returned the requested range of an object{IsItS3}";
 

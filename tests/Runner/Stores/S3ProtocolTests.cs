@@ -139,7 +139,7 @@ public sealed class S3ProtocolTests
         {
             await S3Sessions.Run(S3Sessions.AccessOf(settings), async (_, store) =>
             {
-                Assert.StartsWith("no credentials for S3 were found", (await store.Delete("key")).Problem);
+                Assert.StartsWith("no usable credentials for S3", (await store.Delete("key")).Problem);
                 Array.ForEach(variables[..3], Set);
                 Assert.Equal(StoreResult.Ok, await store.Delete("key"));
                 Array.ForEach(variables[3..], Set);
