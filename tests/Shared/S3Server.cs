@@ -148,6 +148,7 @@ public sealed class S3Server : IAsyncLifetime
         var start = new ProcessStartInfo(Executable!, arguments)
         {
             WorkingDirectory = _folder!.Path,
+            UseShellExecute = false,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
