@@ -24,6 +24,12 @@ internal sealed class PartitionListFile(ParseResult parsed, Option<string?> flag
     private readonly string _path = parsed.GetValue(flag)!;
     private readonly HashSet<string> _ignored = [];
 
+    /// <summary>
+    /// A member that marks a generated file, and is not read. Such a file may have no entries, because a plan
+    /// for a balanced cluster has none.
+    /// </summary>
+    public string? GeneratedMember { get; init; }
+
     public static Option<string?> Flag(string name, string example) =>
         new(name) { Description = $"A file such as {example}", HelpName = "file" };
 
@@ -93,11 +99,14 @@ internal sealed class PartitionListFile(ParseResult parsed, Option<string?> flag
         try
         {
             var root = ReadRoot();
-            if (Field(root, name, static it => it.EnumerateArray().ToList()) is not [_, ..] entries)
+            var entries = Field(root, name, static it => it.EnumerateArray().ToList());
+            string[] generated =
+                GeneratedMember is { } member && root.TryGetProperty(member, out _) ? [member] : [];
+            if (entries.Count == 0 && generated.Length == 0)
             {
                 throw Mistake($"\"{name}\" is empty");
             }
-            CheckMembers(root, [name, "version"]);
+            CheckMembers(root, [name, "version", .. generated]);
             entries.ForEach(entry => CheckMembers(entry, members));
             return root.TryGetProperty("version", out var version) && $"{version}" != "1"
                 ? throw Mistake("\"version\" must be 1")

@@ -44,7 +44,8 @@ internal sealed class ReassignCommand(
         return command;
     }
 
-    private Task<int> Run() => parsed.GetValue(flags.Generate) ? Generate(flags.Topics(parsed))
+    private Task<int> Run() => flags.Goal(parsed) is { } goal ? GenerateBySize(goal)
+        : parsed.GetValue(flags.Generate) ? Generate(flags.Topics(parsed))
         : parsed.GetValue(flags.Execute) ? Execute(flags.Targets(parsed))
         : parsed.GetValue(flags.Verify) ? Verify(flags.Targets(parsed))
         : parsed.GetValue(flags.Cancel) ? Cancel(flags.Targets(parsed))
@@ -59,11 +60,7 @@ internal sealed class ReassignCommand(
         }
         var proposed = await _reassigner.Propose(
             current, parsed.GetRequiredValue(flags.Brokers), parsed.GetValue(flags.IgnoreRacks));
-        if (!_isJson)
-        {
-            output.WriteLine($"Current partition replica assignment\n{Text(current)}\n");
-            output.WriteLine("Proposed partition reassignment configuration");
-        }
+        SayCurrent(current);
         output.WriteLine(Text(proposed));
         output.Flush();
         var copied = proposed.Sum(one => one.Value.Replicas.Except(current[one.Key].Replicas).Count());
@@ -73,8 +70,37 @@ internal sealed class ReassignCommand(
         return ExitCode.Ok;
     }
 
+    /// <summary>With --json the tables go to standard error, so that they show beside a saved plan.</summary>
+    private async Task<int> GenerateBySize(BalanceGoal goal)
+    {
+        var plan = await new Balancer(session, cancel).Plan(goal, parsed.GetValue(flags.IgnoreRacks));
+        var report = new BalanceReport(plan);
+        SayCurrent(plan.Current());
+        output.WriteJson(json => ReplicaList.Write(json, plan.Proposed(), _isJson ? report.Write : null));
+        Say("");
+        foreach (var line in report.Lines())
+        {
+            await (_isJson ? output.Error : output.Text).WriteLineAsync(line);
+        }
+        output.Flush();
+        foreach (var warning in plan.Warnings)
+        {
+            parsed.Warn(warning);
+        }
+        return ExitCode.Ok;
+    }
+
+    private void SayCurrent(Assignments current) => Say(
+        $"Current partition replica assignment\n{Text(current)}\n\n"
+            + "Proposed partition reassignment configuration");
+
     private async Task<int> Execute(Assignments targets)
     {
+        if (targets.Count == 0)
+        {
+            await output.Error.WriteLineAsync("the plan moves nothing");
+            return ExitCode.Ok;
+        }
         if (!parsed.GetValue(flags.Additional) && await Queries.Running() is { Count: > 0 })
         {
             throw new CommandException(

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Linq;
 using Testbed.Foundation;
 
 namespace Testbed.Runner;
@@ -14,6 +15,25 @@ internal sealed class ReassignFlags
         PartitionListFile.Flag("--topics-to-move-json-file", TopicsExample);
     private readonly Option<string?> _targets =
         PartitionListFile.Flag("--reassignment-json-file", ReplicaList.Example);
+
+    private readonly Option<bool> _bySize = Switch(
+        "--by-size", "Evens out the bytes of the brokers, and shows the result. By default of all brokers.");
+
+    private readonly Option<string[]> _drain = new("--drain")
+    {
+        Description = "Empties a broker or one of its log directories, by size, and moves nothing else. "
+            + "May be repeated.",
+        HelpName = "id[:dir]",
+        Arity = ArgumentArity.OneOrMore,
+    };
+
+    private readonly Option<int?> _tolerance = new("--tolerance")
+    {
+        Description = "How far the bytes of a broker may be from the mean; by default "
+            + $"{BalanceGoal.TolerancePercentDefault}.",
+        HelpName = "percent",
+        CustomParser = NumberFlag.Between(0, 100),
+    };
 
     public ClientFlags Client { get; } = new();
 
@@ -71,8 +91,9 @@ internal sealed class ReassignFlags
         Client.AddTo(command);
         Option[] options =
         [
-            Generate, Execute, Verify, Cancel, List, Brokers, _topics, IgnoreRacks, _targets, Throttle,
-            DirectoryThrottle, Additional, KeepFactor, PreserveThrottles, Wait, TimeoutMs, Json,
+            Generate, Execute, Verify, Cancel, List, Brokers, _bySize, _tolerance, _drain, _topics,
+            IgnoreRacks, _targets, Throttle, DirectoryThrottle, Additional, KeepFactor, PreserveThrottles,
+            Wait, TimeoutMs, Json,
         ];
         foreach (var option in options)
         {
@@ -86,8 +107,21 @@ internal sealed class ReassignFlags
         ? new PartitionListFile(parsed, _topics, TopicsExample).Topics()
         : null;
 
-    public SortedDictionary<TopicPartition, ReplicaList> Targets(ParseResult parsed) =>
-        ReplicaList.Read(new PartitionListFile(parsed, _targets, ReplicaList.Example));
+    /// <summary>Returns null unless the flags ask for a plan by size.</summary>
+    public BalanceGoal? Goal(ParseResult parsed)
+    {
+        var drains = Drains(parsed.CommandResult);
+        return drains.Count == 0 && !parsed.GetValue(_bySize) ? null : new()
+        {
+            Drains = drains,
+            Brokers = parsed.GetValue(Brokers) is [_, ..] ids ? ids : null,
+            Topics = Topics(parsed)?.ToHashSet(),
+            TolerancePercent = parsed.GetValue(_tolerance) ?? BalanceGoal.TolerancePercentDefault,
+        };
+    }
+
+    public SortedDictionary<TopicPartition, ReplicaList> Targets(ParseResult parsed) => ReplicaList.Read(
+        new(parsed, _targets, ReplicaList.Example) { GeneratedMember = ReplicaList.Summary });
 
     private static Option<bool> Switch(string name, string description) =>
         new(name) { Description = description };
@@ -99,15 +133,18 @@ internal sealed class ReassignFlags
         CustomParser = NumberFlag.Limit,
     };
 
+    private List<DrainSource> Drains(CommandResult result) =>
+        [.. (result.GetValue(_drain) ?? []).SelectMany(DrainSource.Parse)];
+
     private void Validate(CommandResult result)
     {
         if (!FlagRules.RequireOne(result, Generate, Execute, Verify, Cancel, List))
         {
             return;
         }
-        FlagRules.Require(result, Brokers, Generate);
+        ValidateGoal(result);
         FlagRules.Require(result, _targets, Execute, Verify, Cancel);
-        foreach (var flag in (Option[])[Brokers, _topics, IgnoreRacks])
+        foreach (var flag in (Option[])[Brokers, _bySize, _drain, _topics, IgnoreRacks])
         {
             FlagRules.Allow(result, flag, Generate);
         }
@@ -119,5 +156,24 @@ internal sealed class ReassignFlags
         FlagRules.Allow(result, TimeoutMs, Execute, Cancel);
         FlagRules.Allow(result, PreserveThrottles, Verify, Cancel);
         FlagRules.Allow(result, Wait, Execute, Verify);
+    }
+
+    private void ValidateGoal(CommandResult result)
+    {
+        var (drains, listed) = (Drains(result), result.GetValue(Brokers) ?? []);
+        if (result.GetValue(Generate) && listed.Length == 0 && drains.Count == 0 && !result.GetValue(_bySize))
+        {
+            result.AddError("--generate needs --broker-list, --by-size or --drain.");
+        }
+        FlagRules.Allow(result, _tolerance, _bySize);
+        FlagRules.Exclude(result, _tolerance, _drain);
+        if (drains.Find(one => one.Path is null && listed.Contains(one.Broker)) is { } both)
+        {
+            result.AddError($"broker {both.Broker} is in both --drain and --broker-list; keep it in one.");
+        }
+        if (listed.Length > 0 && drains.Count > 0 && drains.TrueForAll(static one => one.Path is not null))
+        {
+            result.AddError("replicas of a drained directory stay on their broker; remove --broker-list.");
+        }
     }
 }

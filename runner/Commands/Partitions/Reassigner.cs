@@ -20,6 +20,19 @@ internal sealed class Reassigner(ClientSession session, CancellationToken cancel
 
     public ReplicaQueries Queries { get; } = new(session, cancel);
 
+    /// <summary>Returns whether the brokers have racks, or throws if only some do.</summary>
+    public static bool HasRacks(List<BrokerDescription> brokers)
+    {
+        var hasRacks = brokers.Exists(static one => one.Rack is not null);
+        if (hasRacks && brokers.Find(static one => one.Rack is null) is { } without)
+        {
+            throw new CommandException(
+                $"broker {without.Id} has no rack, but others have. Set broker.rack, or add "
+                    + "--disable-rack-aware");
+        }
+        return hasRacks;
+    }
+
     /// <summary>
     /// Returns the present assignment of the chosen partitions, without the replicas that are being added.
     /// </summary>
@@ -41,13 +54,7 @@ internal sealed class Reassigner(ClientSession session, CancellationToken cancel
     public async Task<Assignments> Propose(Assignments current, int[] brokerIds, bool ignoresRacks)
     {
         var brokers = await Queries.Brokers(brokerIds);
-        var hasRacks = !ignoresRacks && brokers.Exists(static one => one.Rack is not null);
-        if (hasRacks && brokers.Find(static one => one.Rack is null) is { } without)
-        {
-            throw new CommandException(
-                $"broker {without.Id} has no rack, but others have. Set broker.rack, or add "
-                    + "--disable-rack-aware");
-        }
+        var hasRacks = !ignoresRacks && HasRacks(brokers);
         if (current.FirstOrDefault(
             one => one.Value.Replicas.Count > brokers.Count) is { Value: { } wide } first)
         {

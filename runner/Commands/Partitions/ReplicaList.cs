@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text.Json;
@@ -13,6 +14,9 @@ internal sealed record ReplicaList(IReadOnlyList<int> Replicas, IReadOnlyList<st
     public const string AnyDirectory = "any";
     public const string Example = """{"partitions":[{"topic":"orders","partition":0,"replicas":[1,2]}]}""";
 
+    /// <summary>The member in which a plan by size describes its effect. Kafka's tool ignores it.</summary>
+    public const string Summary = "summary";
+
     public ReplicaList(IReadOnlyList<int> replicas)
         : this(replicas, [.. replicas.Select(static _ => AnyDirectory)])
     {
@@ -25,7 +29,10 @@ internal sealed record ReplicaList(IReadOnlyList<int> Replicas, IReadOnlyList<st
     public static SortedDictionary<TopicPartition, ReplicaList> Read(PartitionListFile file) =>
         file.Partitions(entry => Read(file, entry), "replicas", "log_dirs");
 
-    public static void Write(Utf8JsonWriter json, SortedDictionary<TopicPartition, ReplicaList> assignments)
+    public static void Write(
+        Utf8JsonWriter json,
+        SortedDictionary<TopicPartition, ReplicaList> assignments,
+        Action<Utf8JsonWriter>? writeSummary = null)
     {
         json.WriteStartObject();
         json.WriteNumber("version", 1);
@@ -35,6 +42,7 @@ internal sealed record ReplicaList(IReadOnlyList<int> Replicas, IReadOnlyList<st
             json.WriteNumbers("replicas", one.Value.Replicas);
             json.WriteStrings("log_dirs", one.Value.Directories);
         });
+        writeSummary?.Invoke(json);
         json.WriteEndObject();
     }
 

@@ -14,7 +14,7 @@ public static class ClusterHealth
 
     /// <summary>A voter counts as lost if it has not caught up for this long.</summary>
     private const long VoterLagMsMax = 5_000;
-    private const int UsablePercentMin = 10;
+    internal const int UsablePercentMin = 10;
     private const int NamesMax = 5;
     private const int FurtherNamesMax = 100;
 

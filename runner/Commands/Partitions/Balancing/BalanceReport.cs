@@ -1,0 +1,99 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Text.Json;
+
+namespace Testbed.Runner;
+
+/// <summary>Shows the load of each broker and directory before and after a plan.</summary>
+internal sealed class BalanceReport(BalancePlan plan)
+{
+    private readonly Loads _before = new(plan.Before);
+    private readonly Loads _after = new(plan.After);
+    private readonly List<ReplicaLayout> _moves = [.. plan.Moves];
+
+    private long BytesToCopy => _moves.Sum(static one => one.SizeBytes);
+
+    public IEnumerable<string> Lines()
+    {
+        string[] headings = ["MB", "MB-AFTER", "REPLICAS", "REPLICAS-AFTER"];
+        var brokers = new TextTable(["BROKER", "RACK", .. headings, "LEADERS", "LEADERS-AFTER"]);
+        var directories = new TextTable(["BROKER", "DIRECTORY", .. headings]);
+        foreach (var (id, rack, paths) in plan.Brokers)
+        {
+            string[] leaders = [$"{_before.LeaderCount(id)}", $"{_after.LeaderCount(id)}"];
+            brokers.Add([$"{id}", rack ?? "-", .. Cells(id, null), .. leaders]);
+            foreach (var directory in paths.Count > 1 ? paths : [])
+            {
+                directories.Add([$"{id}", directory.Path, .. Cells(id, directory.Path)]);
+            }
+        }
+        var replicaCount = plan.Before.Sum(static one => one.Replicas.Count);
+        var total = _moves.Count == 0
+            ? "the proposal moves nothing"
+            : $"the proposal moves {_moves.Count} of {replicaCount} replicas, and copies "
+                + $"{BytesToCopy / 1e6:F1} MB";
+        return directories.Lines().ToList() is [_, ..] more
+            ? [.. brokers.Lines(), "", .. more, "", total]
+            : [.. brokers.Lines(), "", total];
+    }
+
+    /// <summary>Writes the member that a reassignment file has beside its partitions.</summary>
+    public void Write(Utf8JsonWriter json)
+    {
+        json.WriteStartObject(ReplicaList.Summary);
+        json.WriteNumber("moves", _moves.Count);
+        json.WriteNumber("bytesToCopy", BytesToCopy);
+        json.WriteObjects("brokers", plan.Brokers, broker =>
+        {
+            json.WriteNumber("broker", broker.Id);
+            json.WriteString("rack", broker.Rack);
+            WriteLoads(json, broker.Id, null);
+            json.WriteObjects("logDirs", broker.Directories, directory =>
+            {
+                json.WriteString("logDir", directory.Path);
+                WriteLoads(json, broker.Id, directory.Path);
+            });
+        });
+        json.WriteStrings("warnings", plan.Warnings);
+        json.WriteEndObject();
+    }
+
+    private string[] Cells(int broker, string? path)
+    {
+        var (before, after) = (_before.Of(broker, path), _after.Of(broker, path));
+        return [$"{before.Bytes / 1e6:F1}", $"{after.Bytes / 1e6:F1}", $"{before.Count}", $"{after.Count}"];
+    }
+
+    private void WriteLoads(Utf8JsonWriter json, int broker, string? path)
+    {
+        foreach (var (name, loads) in new[] { ("before", _before), ("after", _after) })
+        {
+            var (bytes, count) = loads.Of(broker, path);
+            json.WriteStartObject(name);
+            json.WriteNumber("bytes", bytes);
+            json.WriteNumber("replicas", count);
+            if (path is null)
+            {
+                json.WriteNumber("leaders", loads.LeaderCount(broker));
+            }
+            json.WriteEndObject();
+        }
+    }
+
+    private sealed class Loads(IReadOnlyList<PartitionLayout> partitions)
+    {
+        private readonly ILookup<int, ReplicaLayout> _replicas =
+            partitions.SelectMany(static one => one.Replicas).ToLookup(static one => one.Broker);
+        private readonly Dictionary<int, int> _leaders =
+            partitions.CountBy(static one => one.Replicas[0].Broker).ToDictionary();
+
+        public int LeaderCount(int broker) => _leaders.GetValueOrDefault(broker);
+
+        /// <summary>A null path stands for the whole broker.</summary>
+        public (long Bytes, int Count) Of(int broker, string? path)
+        {
+            var held = _replicas[broker].Where(one => path is null || one.Path == path).ToList();
+            return (held.Sum(static one => one.SizeBytes), held.Count);
+        }
+    }
+}

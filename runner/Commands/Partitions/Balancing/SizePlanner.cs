@@ -1,0 +1,47 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Testbed.Runner;
+
+/// <summary>
+/// Plans moves by the sizes of replicas. It does no I/O, and the order of its input has no effect.
+/// </summary>
+internal static class SizePlanner
+{
+    /// <summary>A partition is light if this many of its size fit into a partition of mean size.</summary>
+    private const int LightRatio = 100;
+
+    /// <summary>Throws a <see cref="CommandException"/> if a drain is impossible.</summary>
+    public static BalancePlan Plan(ClusterLayout layout, BalanceGoal goal)
+    {
+        var brokers = layout.Brokers.OrderBy(static one => one.Id).Select(one => new DraftBroker(one, goal))
+            .ToList();
+        DrainPlanner.Check(goal.Drains, brokers);
+        var byId = brokers.ToDictionary(static one => one.Id);
+        var partitions = layout.Partitions.OrderBy(static one => one.Name)
+            .Select(one => new DraftPartition(one, byId)).ToList();
+
+        // Among equal sizes the topics take turns, so that one broker does not get a whole topic.
+        var chosen = partitions.Where(one => goal.Topics?.Contains(one.Layout.Name.Topic) != false)
+            .OrderByDescending(static one => one.SizeBytes).ThenBy(static one => one.Layout.Name.Partition)
+            .ToList();
+        var lightBytesMax = chosen.Sum(static one => one.SizeBytes) / Math.Max(1, chosen.Count) / LightRatio;
+        chosen.ForEach(one => one.IsLight = one.SizeBytes <= lightBytesMax);
+
+        var members = brokers.FindAll(static one => one.IsMember);
+        DrainPlanner.Drain(chosen, members);
+        if (goal.Drains.Count == 0)
+        {
+            new ByteLeveler(chosen, members).Level(goal.TolerancePercent);
+        }
+        var after = partitions.ConvertAll(static one => one.Result());
+        var moved = Enumerable.Range(0, after.Count).Where(index => partitions[index].HasNewBroker).ToList();
+        LeaderSpreader.Spread(after, moved);
+        return new(
+            brokers.ConvertAll(static one => one.Layout),
+            partitions.ConvertAll(static one => one.Layout),
+            after,
+            [.. BalanceWarnings.Of(brokers, partitions, goal)]);
+    }
+}
