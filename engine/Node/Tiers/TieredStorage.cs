@@ -61,9 +61,11 @@ internal sealed class TieredStorage(PartitionTable partitions) : IWork, IRoleWat
 
     /// <summary>Returns leader epochs for a client, which include this one if either tier has it.</summary>
     public LeaderEpochs EpochsFrom(Partition partition, LeaderEpoch epoch) =>
-        partition.Log.Epochs.Starts is [var first, ..] && epoch < first.Epoch && Of(partition) is { } leader
-            ? leader.Reads.AllEpochs()
-            : partition.Log.Epochs;
+        Below(partition, epoch)?.Reads.AllEpochs() ?? partition.Log.Epochs;
+
+    /// <summary>Like <see cref="Of"/>, but null unless the epoch is older than the local log.</summary>
+    public TierLeader? Below(Partition partition, LeaderEpoch epoch) =>
+        partition.Log.Epochs.Starts is [var first, ..] && epoch < first.Epoch ? Of(partition) : null;
 
     /// <inheritdoc cref="TierReads.Find"/>
     public async EngineTask<TimeSearchResult?> FindByTime(

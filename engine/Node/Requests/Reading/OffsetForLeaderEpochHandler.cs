@@ -1,6 +1,9 @@
+using System.Collections.Generic;
+using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
+using Testbed.Node.Tiers;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -14,6 +17,41 @@ public sealed class OffsetForLeaderEpochHandler(NodeContext node)
     : RequestHandler<OffsetForLeaderEpochRequest>
 {
     protected override void Handle(Exchange exchange, OffsetForLeaderEpochRequest request)
+    {
+        if (node.Tiers.HasStore && request.ReplicaId < 0 && UnreadManifests(request) is [_, ..] leaders)
+        {
+            _ = RespondLater(exchange, request, leaders);
+            return;
+        }
+        RespondNow(exchange, request);
+    }
+
+    /// <summary>Returns the new leaders that lack an epoch which the request asks for.</summary>
+    private List<TierLeader> UnreadManifests(OffsetForLeaderEpochRequest request) =>
+    [
+        .. from topic in request.Topics
+           from part in topic.Partitions
+           let partition = node.Find(topic.Topic, part.Partition)
+           let leader = partition is null ? null : node.Tiers.Below(partition, new(part.LeaderEpoch))
+           where leader is { Confirmed: null }
+           select leader,
+    ];
+
+    /// <summary>
+    /// Without its manifest, a leader responds as if the older records were deleted. An error would stop a
+    /// consumer of local records while the store is dead.
+    /// </summary>
+    private async EngineTask RespondLater(
+        Exchange exchange, OffsetForLeaderEpochRequest request, List<TierLeader> leaders)
+    {
+        foreach (var wait in leaders.Distinct().Select(static it => it.Reads.WaitForManifest()).ToList())
+        {
+            await wait;
+        }
+        RespondNow(exchange, request);
+    }
+
+    private void RespondNow(Exchange exchange, OffsetForLeaderEpochRequest request)
     {
         var response = new OffsetForLeaderEpochResponse();
         foreach (var topic in request.Topics)

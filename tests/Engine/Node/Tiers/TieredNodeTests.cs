@@ -54,6 +54,25 @@ public sealed class TieredNodeTests
     }
 
     [Fact]
+    public void A_new_leader_reads_its_manifest_before_it_tells_the_end_of_a_remote_epoch()
+    {
+        Node.Restart();
+        _bench.Offload(2);
+        _bench.BreakStore(StoreEffect.Slow, delayMsMax: 150);
+        Node.Restart();
+        Assert.Null(Assert.Single(Node.Node.Tiers.Leaders).Confirmed);
+        var request = new OffsetForLeaderEpochRequest
+        {
+            ReplicaId = -1,
+            Topics = [new() { Topic = TieredBench.Topic, Partitions = [new() { LeaderEpoch = 0 }] }],
+        };
+
+        var response = Node.Ask<OffsetForLeaderEpochResponse>(Node.Connect(), request, 4);
+
+        Assert.Equal(5, response.Topics[0].Partitions[0].EndOffset);
+    }
+
+    [Fact]
     public void A_slow_store_does_not_delay_the_local_partition_of_a_fetch()
     {
         Node.Write("plain", "local");
