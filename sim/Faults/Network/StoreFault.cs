@@ -1,6 +1,8 @@
 using System.Collections.Generic;
 using System.Linq;
+using System.Text.Json.Serialization;
 using Testbed.Foundation;
+using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Faults;
 
@@ -13,7 +15,11 @@ namespace Testbed.Sim.Faults;
 /// <param name="ExtraMs">The upper bound of the random delay of such a request.</param>
 /// <param name="ForMs">How long the fault lasts.</param>
 internal sealed record StoreFault(
-    IReadOnlyList<int> Brokers, StoreEffect Effect, int Percent, long ExtraMs, long ForMs) : Fault
+    IReadOnlyList<int> Brokers,
+    [property: JsonConverter(typeof(KebabCase<StoreEffect>))] StoreEffect Effect,
+    int Percent,
+    long ExtraMs,
+    long ForMs) : Fault
 {
     public const string Named = "store-fault";
 

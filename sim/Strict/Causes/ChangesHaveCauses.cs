@@ -9,6 +9,7 @@ using Testbed.Node.Quorum;
 using Testbed.Node.Replication;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
+using Testbed.Wire.Records;
 
 namespace Testbed.Sim.Oracles;
 
@@ -34,7 +35,7 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
             BrokerChanged { IsActive: false } change => $"broker {change.Broker} is fenced",
             BrokerRegistering => "the broker registers again",
             PartitionChanged { Before: { } before, After: var after } change
-                when before.Isr.Except(after.Isr).Any(after.Replicas.Contains)
+                when before.Isr.Except(after.Isr).Any(it => after.Replicas.Contains(it) && !IsStarved(it))
                     && IsSteady(change.Partition) && !before.Isr.Any(HasBacklog) =>
                 $"the ISR of {change.Partition} shrinks to {string.Join(',', after.Isr)}",
             IsrChangeRefused refusal when time.MsSince(disturbances.ChangedAt) > Disturbances.SettleMs =>
@@ -68,6 +69,10 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
 
     private bool HasBacklog(int broker) =>
         backlogs.ExcuseFor(new NodeId(broker), cluster.World.Now) != Excuse.None;
+
+    /// <summary>Each fetch of this follower brings only one batch, so it may fall behind.</summary>
+    private bool IsStarved(int broker) =>
+        cluster.Machine(broker).Setting("replica.fetch.max.bytes", long.MaxValue) < BatchLayout.Records;
 
     private bool IsSteady(TopicPartition partition) =>
         cluster.World.Now.MsSince(_changedAt.GetValueOrDefault(partition)) > Disturbances.SettleMs;

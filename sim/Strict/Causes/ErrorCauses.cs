@@ -97,6 +97,7 @@ internal static class ErrorCauses
         ErrorCode.OffsetNotAvailable or ErrorCode.LeaderNotAvailable or ErrorCode.RequestTimedOut =>
             ErrorCause.StoreFault,
         ErrorCode.NotLeaderOrFollower => ErrorCause.Offloaded,
+        ErrorCode.KafkaStorageError => ErrorCause.Discarded,
         _ => ErrorCause.None,
     };
 

@@ -95,6 +95,7 @@ internal sealed class ErrorsHaveCauses(
             | If(HasMetShortTimeout(call), ErrorCause.ShortTimeout)
             | If(StoreNeeds.MeetsTrouble(cluster, call), ErrorCause.StoreFault)
             | If(StoreNeeds.IsBelowFollower(call), ErrorCause.Offloaded)
+            | If(StoreNeeds.MissesDiscarded(cluster, call), ErrorCause.Discarded)
             | If(HasLimit(call), ErrorCause.Limit);
 
         static ErrorCause If(bool isSo, ErrorCause cause) => isSo ? cause : ErrorCause.None;

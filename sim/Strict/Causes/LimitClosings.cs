@@ -21,6 +21,7 @@ internal sealed class LimitClosings(Cluster cluster)
         {
             "idle-connection-closed" => ("connections.max.idle.ms", CloseReason.Timeout),
             "server-partial-request-dropped" => ("queued.max.request.bytes", CloseReason.Local),
+            "connection-rate-exceeded" => ("max.connection.creation.rate", CloseReason.Local),
             _ => (null, default),
         };
         if (setting is not null && cluster.Machine(node.Value).Setting(setting) is not null)

@@ -12,15 +12,20 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 internal static class StoreNeeds
 {
-    /// <summary>A leader's longest pause after a failure, and the requests that follow it.</summary>
-    private const long RecoveryMs = 2_500;
-
     private const long Latest = -1;
 
     public static bool MeetsTrouble(Cluster cluster, ServedCall call) =>
-        cluster.Oracles.Tiers is not null && cluster.World.Store.TroubledUntil != default
-        && call.BeganAt <= cluster.World.Store.TroubledUntil.PlusMs(RecoveryMs)
+        cluster.Oracles.Tiers is not null && cluster.World.Store.WasTroubled(call.BeganAt)
         && TopicsOf(call).Any(name => IsTiered(call, name));
+
+    /// <summary>
+    /// Whether the node has missed an object in a folder that the newest metadata has discarded. The janitor
+    /// does not wait until all brokers know that.
+    /// </summary>
+    public static bool MissesDiscarded(Cluster cluster, ServedCall call) =>
+        call.Server.Running is { } node && node.Tiers.Leaders.Any(leader => leader.Reads.Damage is not null
+            && TieredTopics.FolderName(cluster.Oracles.NewestMetadata, leader.Partition.TopicId)
+                != TieredTopics.FolderName(node.Metadata.Image, leader.Partition.TopicId));
 
     /// <summary>Whether a consumer asks a follower for records that only the leader can read.</summary>
     public static bool IsBelowFollower(ServedCall call) =>
@@ -34,6 +39,7 @@ internal static class StoreNeeds
         ListOffsetsRequest { ReplicaId: < 0 } request => request.Topics
             .Where(static topic => topic.Partitions.Exists(static it => it.Timestamp != Latest))
             .Select(static topic => topic.Name),
+        OffsetForLeaderEpochRequest { ReplicaId: < 0 } request => request.Topics.Select(it => it.Topic),
         _ => [],
     };
 

@@ -85,11 +85,11 @@ internal sealed class RawLookups(RawTopic topic)
             Topics = [new() { Topic = topic.Name, Partitions =
                 [new() { Partition = index, LeaderEpoch = epoch }] }],
         };
-        var before = topic.Leadership(broker, log);
+        var (before, sentAt) = (topic.Leadership(broker, log), topic.Shard.Now);
         if (await topic.Send<OffsetForLeaderEpochResponse>(
             broker, request, topic.Version(ApiKey.OffsetForLeaderEpoch))
             is { Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None, EndOffset: var end }] }] }
-            && topic.StillLeads(broker, log, before))
+            && topic.StillLeads(broker, log, before) && !topic.MayLackEpochs(sentAt))
         {
             log.Claim(
                 () => epoch > before!.View.Epoch.Value

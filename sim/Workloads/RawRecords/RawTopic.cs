@@ -37,6 +37,9 @@ internal sealed class RawTopic(ClientContext client, Cluster cluster, IReadOnlyL
     public bool RemembersProducers =>
         cluster.Plan.Nodes.All(static node => !node.Settings.ContainsKey(Plan.ProducerExpiration));
 
+    /// <summary>Whether a leader may have lacked its remote epochs, from this time on.</summary>
+    public bool MayLackEpochs(Instant since) => IsTiered && cluster.World.Store.WasTroubled(since);
+
     public T Any<T>(IReadOnlyList<T> some) => some[Random.Below(some.Count)];
 
     public short Version(ApiKey api, int lowest = 0) => (short)Random.Between(

@@ -10,6 +10,9 @@ namespace Testbed.Sim;
 /// </summary>
 internal sealed class SimStore(World world)
 {
+    /// <summary>A leader's longest pause after a failure, and the requests that follow it.</summary>
+    private const long RecoveryMs = 2_500;
+
     private const long DelayTicksMax = 8 * Instant.TicksPerMs;
 
     private readonly TimedStream _chance = world.TimedStream("store");
@@ -29,6 +32,10 @@ internal sealed class SimStore(World world)
 
     /// <summary>The last time at which a fault has failed or delayed a request.</summary>
     public Instant TroubledUntil { get; private set; }
+
+    /// <summary>Whether a fault may have delayed a broker from this time on.</summary>
+    public bool WasTroubled(Instant since) =>
+        TroubledUntil != default && since <= TroubledUntil.PlusMs(RecoveryMs);
 
     public IObjectStore Connect(SimShard shard) => new ShardStore(this, shard);
 

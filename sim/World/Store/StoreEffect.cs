@@ -1,10 +1,6 @@
-using System.Text.Json.Serialization;
-using Testbed.Sim.Plans;
-
 namespace Testbed.Sim;
 
 /// <summary>The ways in which a request to the object store can go wrong.</summary>
-[JsonConverter(typeof(KebabCase<StoreEffect>))]
 internal enum StoreEffect
 {
     /// <summary>The request or its response is delayed.</summary>

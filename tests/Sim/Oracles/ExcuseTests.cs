@@ -60,6 +60,7 @@ public sealed class ExcuseTests
 
         limits.OnMark(node, "idle-connection-closed");
         limits.OnMark(node, "server-partial-request-dropped");    // the plan has not set that limit
+        limits.OnMark(node, "connection-rate-exceeded");
 
         Assert.False(limits.TryTake(node, CloseReason.Local));
         Assert.True(limits.TryTake(node, CloseReason.Timeout));

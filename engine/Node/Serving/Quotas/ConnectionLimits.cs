@@ -50,6 +50,10 @@ internal sealed class ConnectionLimits(NodeContext node, long burstMs)
         {
             exceeded ??= account?.WaitMs(node.Shard.Now) >= DelayMaxMs ? name : null;
         }
+        if (exceeded == Rate)
+        {
+            node.Shard.Trace.Mark("connection-rate-exceeded");
+        }
         var delayMs = 0;
         foreach (var (_, account) in exceeded is null ? rates : [])
         {
