@@ -163,6 +163,7 @@ public static class CommandLine
             ReassignCommand.Build(output),
             LeaderElectionCommand.Build(output),
             DeleteRecordsCommand.Build(output),
+            RestoreCommand.Build(output),
             LogDirsCommand.Build(output),
             FeaturesCommand.Build(output),
             UnregisterCommand.Build(output),

@@ -132,6 +132,7 @@ internal sealed class RemoteCache(IShard shard, IObjectStore store, TransferRate
         {
             Release(buffer);
         }
+        piece.Problem = read.Problem;
         piece.OnLoaded(status, status == RemoteStatus.Ok ? buffer : null);
     }
 

@@ -18,6 +18,9 @@ internal sealed class RemotePiece(IShard shard, PieceAddress address)
 
     public ReadOnlyMemory<byte> Bytes => Buffer!.Memory[..address.SizeBytes];
 
+    /// <summary>Why the store has failed, if the status is Unavailable.</summary>
+    public string? Problem { get; set; }
+
     /// <summary>The end of the download, or the last use after a success.</summary>
     public Instant UsedAt { get; set; }
 

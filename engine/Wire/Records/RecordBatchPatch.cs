@@ -38,6 +38,17 @@ public static class RecordBatchPatch
         }
     }
 
+    /// <summary>Makes the batch one of a producer that is neither idempotent nor transactional.</summary>
+    internal static void RemoveProducer(Span<byte> batch)
+    {
+        var attributes = new RecordBatch(batch).Attributes.WithTransactional(isSet: false);
+        BinaryPrimitives.WriteInt16BigEndian(batch[BatchLayout.Attributes..], attributes.Bits);
+        BinaryPrimitives.WriteInt64BigEndian(batch[BatchLayout.ProducerId..], RecordBatch.NoProducer);
+        BinaryPrimitives.WriteInt16BigEndian(batch[BatchLayout.ProducerEpoch..], RecordBatch.NoProducer);
+        BinaryPrimitives.WriteInt32BigEndian(batch[BatchLayout.BaseSequence..], RecordBatch.NoProducer);
+        RenewCrc(batch);
+    }
+
     /// <summary>Recomputes the CRC after the caller has modified the batch.</summary>
     public static void RenewCrc(Span<byte> batch) =>
         BinaryPrimitives.WriteUInt32BigEndian(

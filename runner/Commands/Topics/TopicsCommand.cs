@@ -46,7 +46,7 @@ internal sealed class TopicsCommand
         _partitionCount = parsed.GetValue(flags.Partitions);
         _replicationFactor = parsed.GetValue(flags.ReplicationFactor);
         _assignment = parsed.GetValue(flags.ReplicaAssignment) ?? [];
-        _configs = flags.Configs(parsed);
+        _configs = TopicConfigFlag.Read(parsed, flags.Config);
         _mayExist = parsed.GetValue(flags.IfNotExists);
         _mayBeMissing = parsed.GetValue(flags.IfExists);
     }

@@ -51,12 +51,7 @@ internal sealed class TopicsFlags
         CustomParser = NumberFlag.Between(1, int.MaxValue),
     };
 
-    public Option<short?> ReplicationFactor { get; } = new("--replication-factor")
-    {
-        Description = "Replicas per partition; the cluster's default when left out.",
-        HelpName = "n",
-        CustomParser = NumberFlag.Between<short>(1, short.MaxValue),
-    };
+    public Option<short?> ReplicationFactor { get; } = NewReplicationFactor();
 
     public Option<IReadOnlyList<IReadOnlyList<int>>?> ReplicaAssignment { get; } = new("--replica-assignment")
     {
@@ -66,12 +61,7 @@ internal sealed class TopicsFlags
         CustomParser = ReadAssignment,
     };
 
-    public Option<string[]> Config { get; } = new("--config")
-    {
-        Description = "A setting of the new topic; may be given several times.",
-        HelpName = "name=value",
-        DefaultValueFactory = _ => [],
-    };
+    public Option<string[]> Config { get; } = TopicConfigFlag.New();
 
     public Option<bool> IfNotExists { get; } = new("--if-not-exists")
     {
@@ -112,19 +102,12 @@ internal sealed class TopicsFlags
         : parsed.GetValue(Delete) ? TopicsVerb.Delete
         : TopicsVerb.Alter;
 
-    /// <summary>
-    /// Returns the --config settings. Validation ensures that each has the form name=value.
-    /// </summary>
-    public List<KeyValuePair<string, string>> Configs(ParseResult parsed)
+    public static Option<short?> NewReplicationFactor() => new("--replication-factor")
     {
-        var configs = new List<KeyValuePair<string, string>>();
-        foreach (var setting in parsed.GetValue(Config) ?? [])
-        {
-            var equals = setting.IndexOf('=');
-            configs.Add(new(setting[..equals].Trim(), setting[(equals + 1)..].Trim()));
-        }
-        return configs;
-    }
+        Description = "Replicas per partition; the cluster's default when left out.",
+        HelpName = "n",
+        CustomParser = NumberFlag.Between<short>(1, short.MaxValue),
+    };
 
     private void Validate(CommandResult result)
     {
@@ -147,7 +130,7 @@ internal sealed class TopicsFlags
         }
         FlagRules.Allow(result, IfNotExists, Create);
         FlagRules.Allow(result, IfExists, Delete, Alter, Describe);
-        ValidateConfigs(result);
+        TopicConfigFlag.Validate(result, Config);
     }
 
     private void ValidateAssignment(CommandResult result)
@@ -205,18 +188,6 @@ internal sealed class TopicsFlags
             partitions.Add(brokers);
         }
         return partitions;
-    }
-
-    private void ValidateConfigs(CommandResult result)
-    {
-        foreach (var setting in result.GetValue(Config) ?? [])
-        {
-            if (setting.IndexOf('=') < 1)
-            {
-                result.AddError(
-                    $"--config '{setting}' is not a setting: write name=value, as in retention.ms=60000.");
-            }
-        }
     }
 }
 

@@ -44,6 +44,10 @@ internal static class TieredTopics
             && at < end;
     }
 
+    /// <summary>Tells by a folder's name whether it can be that of a topic with this name.</summary>
+    public static bool MayBelongTo(string folderName, string topic) =>
+        folderName.Split('-', 2) is [_, var name] && name == Plain(topic);
+
     public static bool IsEnabledIn(ImmutableSortedDictionary<string, string> configs) =>
         bool.TryParse(configs.Find(Setting.Topic.RemoteStorageEnable.Name), out var isOn) && isOn;
 

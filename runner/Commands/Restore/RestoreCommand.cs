@@ -1,0 +1,132 @@
+using System;
+using System.Collections.Generic;
+using System.CommandLine;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Net;
+
+namespace Testbed.Runner.Commands;
+
+/// <summary>
+/// `testbed restore`: copies a topic's uploaded records from an object store into a new topic, at their
+/// offsets. It only reads the store.
+/// </summary>
+internal sealed class RestoreCommand(Output output, RestoreFlags flags, ParseResult parsed)
+{
+    private const int PartitionsAtOnce = 8;
+
+    private readonly RestorePrinter _printer = new(output, parsed.GetValue(flags.Json));
+
+    public static Command Build(Output output)
+    {
+        var flags = new RestoreFlags();
+        var command = new Command(
+            "restore", "Restores a topic from the object store of tiered storage, with the same offsets.");
+        flags.AddTo(command);
+        command.SetAction((parsed, cancel) => new RestoreCommand(output, flags, parsed).Run(cancel));
+        return command;
+    }
+
+    private async Task<int> Run(CancellationToken cancel)
+    {
+        var warnings = new List<string>();
+        var settings = ClusterTarget.ReadSettings(flags.StoreConfig.Name, parsed.GetValue(flags.StoreConfig));
+        var access = StoreSession.Read(parsed.GetValue(flags.From), settings, warnings);
+        warnings.ForEach(parsed.Warn);
+        List<StoredTopic> found;
+        await using (var session = new StoreSession(access))
+        {
+            var name = parsed.GetValue(flags.Topic);
+            var search = session.Run((_, store) => new StoreCatalog(store).Find(name), cancel);
+            await new ProgressLine(output).ShowDuring(search, static () => "reading the manifests");
+            found = await search;
+        }
+        if (parsed.GetValue(flags.List))
+        {
+            _printer.List(found);
+            return ExitCode.Ok;
+        }
+        await Restore(access, Choose(found), cancel);
+        return ExitCode.Ok;
+    }
+
+    private StoredTopic Choose(List<StoredTopic> found)
+    {
+        var (name, folder) = (parsed.GetValue(flags.Topic), parsed.GetValue(flags.Folder)?.TrimEnd('/'));
+        var topic = found.FindAll(it => folder is null || it.Folder == folder) switch
+        {
+            [var only] => only,
+            [] => throw new CommandException(
+                $"the store has no topic '{name}'{(folder is null ? "" : $" in {folder}")}. --list shows "
+                + "what it has. The URL must be the remote.log.storage.url of the earlier cluster."),
+            _ => throw new CommandException(
+                $"the store has several topics '{name}'. Choose one with --folder: "
+                + string.Join(", ", found.Select(static it => it.Folder))),
+        };
+        if (topic.Partitions.FirstOrDefault(static it => it.Reading.Problem is not null) is { } damaged
+            && (!parsed.GetValue(flags.SkipDamaged) || topic.Description is null))
+        {
+            var other = topic.Description is null ? "" : ", or add --skip-damaged to go without it";
+            throw new CommandException($"{damaged.Reading.Problem}. Repair the store{other}.");
+        }
+        return topic;
+    }
+
+    private async Task Restore(StoreAccess access, StoredTopic stored, CancellationToken cancel)
+    {
+        var name = parsed.GetValue(flags.ToTopic) ?? stored.Name;
+        await using var session = new ClientSession(flags.Client.Target(parsed));
+        var target = new RestoreTarget(session, name, cancel);
+        var configs = TopicConfigFlag.Read(parsed, flags.Config);
+        if (!await target.Begin(stored, parsed.GetValue(flags.ReplicationFactor) ?? -1, configs))
+        {
+            output.Error.WriteLine($"Continuing the unfinished restore of {name}.");
+        }
+        if (target.UntieredReason is { } reason)
+        {
+            parsed.Warn($"{name} is not tiered, so it must fit on the brokers' disks. {reason}");
+        }
+        List<PartitionRestore> parts =
+            [.. stored.Partitions.Select(it => new PartitionRestore(it, parsed.GetValue(flags.SkipDamaged)))];
+        try
+        {
+            await new ProgressLine(output).ShowDuring(
+                Copy(session, access, name, parts, cancel),
+                () => $"{parts.Sum(static it => it.DoneBytes) / 1e6:F0} of {stored.SizeBytes / 1e6:F0} MB");
+            await target.End();
+        }
+        catch (Exception error) when (error is CommandException or OperationCanceledException)
+        {
+            output.Error.WriteLine($"The restore of {name} is unfinished. The same command continues it.");
+            throw;
+        }
+        _printer.Result(stored, name, parts, target.Configs);
+    }
+
+    /// <summary>The store runs on the client's shard, so that no block changes threads.</summary>
+    private static async Task Copy(
+        ClientSession session,
+        StoreAccess access,
+        string topic,
+        List<PartitionRestore> parts,
+        CancellationToken cancel)
+    {
+        var shard = await session.Run(static async client => client.Shard, cancel);
+        using var store = StoreSession.Open(shard, access);
+        var unlimited = new TransferRate(shard, static () => long.MaxValue);
+        var cache = new RemoteCache(shard, store, unlimited);
+        var options = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = PartitionsAtOnce,
+            CancellationToken = cancel,
+        };
+        await Parallel.ForEachAsync(parts, options, async (part, stop) => await session.Run(
+            client => part.Run(
+                new RemoteLog(shard, store, part.Stored.Keys, cache, unlimited),
+                new RestoreWriter(client, new TopicPartition(topic, part.Stored.Index))),
+            stop));
+    }
+}
