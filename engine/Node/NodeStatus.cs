@@ -4,10 +4,8 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Controller;
 using Testbed.Node.Groups;
-using Testbed.Node.Replication;
 using Testbed.Node.Requests;
 using Testbed.Node.Shares;
-using Testbed.Node.Tiers;
 
 namespace Testbed.Node;
 
@@ -54,40 +52,6 @@ public sealed record NodeStatus
 
     /// <summary>The share partitions whose state this broker stores.</summary>
     internal IReadOnlyList<(ShareKey Key, ShareState State)> Shares { get; init; } = [];
-}
-
-/// <summary>One replica on a node. The values about the ISR and the followers are set on a leader.</summary>
-public readonly record struct ReplicaStatus(
-    TopicPartition Partition, bool IsLeader, bool IsOffline, long SizeBytes, Offset Start, Offset End)
-{
-    public Offset HighWatermark { get; private init; }
-
-    public Offset LastStableOffset { get; private init; }
-
-    public bool IsUnderMinIsr { get; private init; }
-
-    /// <summary>The most records that a follower lacks, of those that have fetched in this epoch.</summary>
-    public long FollowerLag { get; private init; }
-
-    /// <summary>The bytes in the object store; null except on the leader of a tiered partition.</summary>
-    internal long? RemoteBytes { get; private init; }
-
-    /// <summary>The offsets of a tiered partition that are not uploaded yet.</summary>
-    internal long? UploadLag { get; private init; }
-
-    internal static ReplicaStatus Of(Partition it, TierLeader? tier) =>
-        new(it.Name, it.IsLeader, it.Log.IsOffline, it.Log.SizeBytes, it.Log.StartOffset, it.Log.WrittenEnd)
-        {
-            Start = tier?.Confirmed is null ? it.Log.StartOffset : tier.Start,
-            RemoteBytes = tier?.Confirmed?.SizeBytes,
-            UploadLag = it.Log.WrittenEnd - tier?.Confirmed?.End,
-            HighWatermark = it.HighWatermark,
-            LastStableOffset = it.LastStableOffset,
-            IsUnderMinIsr = it.IsLeader && !it.HasEnoughInSync,
-            FollowerLag = it.Leading?.Followers
-                .Where(static follower => follower.End != Offset.None)
-                .Max(follower => (long?)(it.Log.WrittenEnd - follower.End)) ?? 0,
-        };
 }
 
 /// <summary>One log directory of a node.</summary>

@@ -61,6 +61,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Background work such as compaction has stopped on {{ $labels.instance }}. Run testbed health."
+      - alert: TestbedStoreFailing
+        expr: testbed_problem{kind=~"store-failing|store-slow"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The object store of {{ $labels.instance }} fails or is slow, so its disks fill. Run testbed health."
+      - alert: TestbedObjectDamaged
+        expr: testbed_problem{kind="object-damaged"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has found a damaged object in its store. testbed health names it."
       - alert: TestbedDiskFull
         expr: testbed_problem{kind="disk-full"} > 0
         labels: {severity: critical}

@@ -76,6 +76,7 @@ public sealed class LogDirectoryAdmin(ClusterClient cluster)
                 new(topic.Name, one.PartitionIndex), one.PartitionSize, one.OffsetLag, one.IsFutureKey)
             {
                 IsDamaged = one.IsDamaged,
+                RemoteBytes = one.RemoteSize < 0 ? null : one.RemoteSize,
             }));
         return new(directory.LogDir, directory.ErrorCode, [.. replicas.OrderBy(static one => one.Partition)])
         {
@@ -106,4 +107,7 @@ public sealed record StoredReplica(TopicPartition Partition, long SizeBytes, lon
 {
     /// <summary>Whether fetches fail on some of its records. Kafka does not report that.</summary>
     internal bool IsDamaged { get; init; }
+
+    /// <summary>The bytes in the object store. Only the leader of a tiered partition reports them.</summary>
+    internal long? RemoteBytes { get; init; }
 }

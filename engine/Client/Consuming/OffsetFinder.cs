@@ -20,8 +20,9 @@ public sealed class OffsetFinder(ClusterClient cluster)
     /// <summary>The special timestamp for the record with the largest timestamp (KIP-734).</summary>
     public const long MaxTimestamp = -3;
 
-    private const short VersionMin = 2;
-    private const short MaxTimestampVersionMin = 7;
+    /// <summary>The special timestamps of tiered storage (KIP-405, KIP-1005, KIP-1023).</summary>
+    internal const long EarliestLocal = -4, LatestTiered = -5, EarliestPendingUpload = -6;
+
     private const int NoReplica = -1;
 
     /// <summary>
@@ -55,11 +56,19 @@ public sealed class OffsetFinder(ClusterClient cluster)
         }
         var request = RequestFor(partition, leader.Leader, timestampMs, isolation);
         request.TimeoutMs = (int)long.Min(leftMs, cluster.Options.RequestTimeoutMs);
-        var versionMin = timestampMs == MaxTimestamp ? MaxTimestampVersionMin : VersionMin;
-        var terms = new RequestOptions(request.TimeoutMs, versionMin);
+        var terms = new RequestOptions(request.TimeoutMs, FirstVersionOf(timestampMs));
         var outcome = await cluster.Send<ListOffsetsResponse>(leader.Leader.Node, request, terms);
         return outcome.TryResponse(out var response) ? Read(response, partition) : Failed(outcome.Error);
     }
+
+    private static short FirstVersionOf(long timestampMs) => timestampMs switch
+    {
+        MaxTimestamp => 7,
+        EarliestLocal => 8,
+        LatestTiered => 9,
+        EarliestPendingUpload => 11,
+        _ => 2,
+    };
 
     private static ListOffsetsRequest RequestFor(
         TopicPartition partition, PartitionLeader leader, long timestampMs, IsolationLevel isolation)

@@ -119,6 +119,10 @@ internal sealed class LogDirsCommand
             json.WriteNumber("size", replica.SizeBytes);
             json.WriteNumber("offsetLag", replica.OffsetLag);
             json.WriteBoolean("isFuture", replica.IsFuture);
+            if (replica.RemoteBytes is { } remoteBytes)
+            {
+                json.WriteNumber("remoteSize", remoteBytes);
+            }
         });
         json.WriteString("error", directory.Error == ErrorCode.None ? null : directory.Error.KafkaName());
         json.WriteString("logDir", directory.Path);

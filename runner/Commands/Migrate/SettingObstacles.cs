@@ -62,7 +62,7 @@ internal static class SettingObstacles
             return new(
                 "tiered-storage",
                 place,
-                $"{entry}: Testbed has no tiered storage",
+                $"{entry}: Testbed cannot read the data of Kafka's plugins for tiered storage",
                 "Turn it off for each topic, and then remove the setting and restart Kafka");
         }
         var problem = ProtectiveSettings.Problem(name, value)

@@ -14,6 +14,9 @@ namespace Testbed.Runner.Commands;
 /// <summary>`testbed offsets`: prints topic:partition:offset, as kafka-get-offsets.sh does.</summary>
 internal sealed class OffsetsCommand(Output output)
 {
+    private const string Times = "earliest, max-timestamp, earliest-local, latest-tiered, "
+        + "earliest-pending-upload or Unix milliseconds";
+
     private readonly ClientFlags _client = new();
     private readonly Option<string?> _topic = Text("--topic", "name", "A topic or a regular expression.");
     private readonly Option<string?> _indexes = Text("--partitions", "n,...", "Only these partitions.");
@@ -21,8 +24,7 @@ internal sealed class OffsetsCommand(Output output)
     private readonly Option<string?> _patterns = Text(
         "--topic-partitions", "list", "Such as a,b:1,c:0-3,d:5-. The end of a range is exclusive.");
 
-    private readonly Option<string?> _time = Text(
-        "--time", "time", "latest (the default), earliest, max-timestamp, or Unix milliseconds.");
+    private readonly Option<string?> _time = Text("--time", "time", $"latest (the default), {Times}.");
 
     private readonly Option<bool> _external =
         new("--exclude-internal-topics") { Description = "Leaves out internal topics." };
@@ -94,9 +96,11 @@ internal sealed class OffsetsCommand(Output output)
         null or "latest" => OffsetFinder.Latest,
         "earliest" => OffsetFinder.Earliest,
         "max-timestamp" => OffsetFinder.MaxTimestamp,
+        "earliest-local" => OffsetFinder.EarliestLocal,
+        "latest-tiered" => OffsetFinder.LatestTiered,
+        "earliest-pending-upload" => OffsetFinder.EarliestPendingUpload,
         _ when long.TryParse(text, CultureInfo.InvariantCulture, out var ms)
-            && ms >= OffsetFinder.MaxTimestamp => ms,
-        _ => throw new ClientSetting(_time.Name, text).Wrong(
-            "latest, earliest, max-timestamp or Unix milliseconds; Testbed has no tiered storage"),
+            && ms >= OffsetFinder.EarliestPendingUpload => ms,
+        _ => throw new ClientSetting(_time.Name, text).Wrong($"latest, {Times}"),
     };
 }

@@ -33,6 +33,7 @@ public static class ClusterHealth
     [
         "broker-down", "controller-behind", "voter-replaced", "directory-offline", "disk-almost-full",
         NodeTrouble.DiskFull, NodeTrouble.ReplicaOffline, NodeTrouble.TaskStopped,
+        NodeTrouble.StoreFailing, NodeTrouble.StoreSlow, NodeTrouble.ObjectDamaged,
         "damaged-records", .. Troubles.Select(static it => it.Kind),
         "cluster-unknown", "quorum-unknown", "topics-unknown", "directories-unknown",
     ];

@@ -131,6 +131,8 @@ internal sealed class NodeMeters
         Each("kafka.log.log.logendoffset", "A replica's log end offset.", static it => it.End.Value);
         Each("kafka.topic.partition.current.offset", "The high watermark of a led partition.", static it =>
             it.IsLeader ? it.HighWatermark.Value : null);
+        Each("testbed.remote.size.bytes", "Bytes in the object store.", static it => it.RemoteBytes);
+        Each("testbed.remote.upload.lag", "Offsets that are not uploaded yet.", static it => it.UploadLag);
         Gauge("testbed.transaction.lag.max", "The most records that a transaction hides.", static it =>
             it.Status.Replicas.Max(static one => (long?)(one.HighWatermark - one.LastStableOffset)) ?? 0);
 

@@ -6,6 +6,7 @@ using System.Diagnostics.Metrics;
 using System.Linq;
 using System.Runtime.CompilerServices;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Node.Authorization;
 using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
@@ -30,6 +31,7 @@ internal sealed class TrafficMeters
     private readonly ConcurrentDictionary<int, StrongBox<long>> _registryStatuses = new();
     private readonly Histogram<double> _duration;
     private readonly ShareMeters _shares;
+    private readonly StoreMeters _store;
     private (string? Name, StrongBox<long> Count) _lastRequest;    // saves most lookups in _requests
     private TopicTraffic? _lastTopic;    // saves most lookups in _topics
     private long _replicatedBytes;
@@ -42,6 +44,7 @@ internal sealed class TrafficMeters
     public TrafficMeters(Meter meter)
     {
         _shares = new ShareMeters(meter);
+        _store = new StoreMeters(meter);
         _duration = meter.CreateHistogram(
             "testbed.request.duration.seconds",
             description: "Time from the start of a request to its response, with waits.",
@@ -116,6 +119,9 @@ internal sealed class TrafficMeters
                 break;
             case RegistryResponded it:
                 _registryStatuses.GetOrAdd(it.Status, static _ => new()).Value++;
+                break;
+            case StoreRequestEnded it:
+                _store.OnEnded(it);
                 break;
             case LoginRefused:
                 _refusedLogins++;

@@ -38,6 +38,8 @@ internal sealed class TopicSizePage(WebCall call, ClientSession session)
                 records = end - BrokerOffsets.Total(leaders.Select(it => starts.GetValueOrDefault(it.Id))),
                 sizeBytes = BrokerOffsets.Total(
                     leaders.Select(it => stored[it].Max(static one => (long?)one.Replica.SizeBytes))),
+                remoteBytes = BrokerOffsets.Total(
+                    leaders.Select(it => stored[it].Max(static one => one.Replica.RemoteBytes))),
                 policy = policies.GetValueOrDefault(topic.Name),
             };
         await call.Respond(new { maySeeSizes, topics = rows });

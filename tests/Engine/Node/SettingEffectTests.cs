@@ -92,7 +92,7 @@ public sealed class SettingEffectTests
 
     [Theory]
     [InlineData("transaction.two.phase.commit.enable", "true", "two-phase commit are refused")]
-    [InlineData("remote.log.storage.system.enable", "TRUE", "no records are copied")]
+    [InlineData("remote.log.storage.system.enable", "TRUE", "remote.log.storage.url turns on")]
     [InlineData("group.consumer.assignors", "uniform,com.shop.Assignor", "only the built-in assignors")]
     [InlineData("sasl.oauthbearer.assertion.file", "/run/token", "cannot exchange an assertion")]
     [InlineData("cordoned.log.dirs", "/elsewhere", "entries of log.dirs")]

@@ -18,6 +18,6 @@ public sealed class TopicSettingTableTests
     }
 
     [Fact]
-    public void What_waits_for_tiered_storage_has_none() =>
-        Assert.False(TopicSettingTable.HasEffect("remote.storage.enable"));
+    public void Tiered_storage_has_an_effect() =>
+        Assert.True(TopicSettingTable.HasEffect("remote.storage.enable"));
 }

@@ -52,6 +52,7 @@ function NewTopic({ reload }) {
 export function Topics({ readOnly, isCutOff }) {
   const [topics, sizes] = [useData('topics'), useSizes()];
   const rows = topics.data?.map(it => ({ ...it, ...sizes.data?.byName.get(it.name) }));
+  const isTiered = rows?.some(it => it.remoteBytes != null);
   const total = (name, show) => rows.every(it => it[name] == null) ? '–'
     : `${rows.some(it => it[name] == null) ? '≥ ' : ''}${show(rows.reduce((sum, it) => sum + Number(it[name] ?? 0), 0))}`;
   return html`
@@ -60,6 +61,7 @@ export function Topics({ readOnly, isCutOff }) {
       <${Facts} of=${{
         Topics: count(rows.length), Partitions: total('partitions', count), 'Records/s': total('rate', rate),
         'Size before replication': sizes.data?.maySeeSizes === false ? 'needs Describe on the cluster' : total('sizeBytes', bytes),
+        ...isTiered && { 'In the object store': bytes(rows.reduce((sum, it) => sum + Number(it.remoteBytes ?? 0), 0)) },
       }} />`}
     ${!readOnly && html`<${NewTopic} reload=${() => (topics.reload(), sizes.reload())} />`}
     ${!topics.error && sizes.error && html`<${Problem} words=${`the sizes are not current: ${sizes.error.message}`} />`}
@@ -68,7 +70,8 @@ export function Topics({ readOnly, isCutOff }) {
         rows=${rows.toSorted((a, b) => !trouble(a) - !trouble(b) || a.isInternal - b.isInternal)} columns=${[
           named('Topic', it => it.name, 'long', it => topicLink(it.name)),
           ['State', it => html`<${Verdict} problem=${trouble(it) || isCutOff && 'unknown'} otherwise="in sync" />`, 'short'],
-          measure('Size', it => it.sizeBytes, bytes),
+          measure(isTiered ? 'Local size' : 'Size', it => it.sizeBytes, bytes),
+          ...isTiered ? [measure('Remote size', it => it.remoteBytes, bytes)] : [],
           ['Records', it => `${it.records > 0 && it.policy?.includes('compact') ? '≤ ' : ''}${count(it.records)}`, 'number', it => it.records],
           measure('Records/s', it => it.rate, rate),
           measure('Partitions', it => it.partitions),

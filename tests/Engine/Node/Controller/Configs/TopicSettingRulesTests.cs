@@ -14,7 +14,7 @@ public sealed class TopicSettingRulesTests
     [InlineData("leader.replication.throttled.replicas", "zz", false)]
     [InlineData("follower.replication.throttled.replicas", "1:x", false)]
     [InlineData("remote.storage.enable", "false", true)]
-    [InlineData("remote.storage.enable", "true", false)]
+    [InlineData("remote.storage.enable", "true", true)]
     [InlineData("cleanup.policy", "", true)]
     [InlineData("cleanup.policy", "compact,delete", true)]
     [InlineData("cleanup.policy", "compact,keep", false)]
