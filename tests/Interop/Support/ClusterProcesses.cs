@@ -58,6 +58,20 @@ internal sealed class ClusterProcesses : IAsyncDisposable
         }
     }
 
+    /// <summary>Starts a fourth node, which is only a broker. The caller disposes it.</summary>
+    public Task<BrokerProcess> AddBroker(params string[] settings)
+    {
+        const int Id = NodeCount + 1;
+        return BrokerProcess.StartAt(
+            command => _network.At(Id, command),
+            [
+                .. Place(_network, Id, Nodes[0].ClusterId),
+                "process.roles=broker",
+                $"listeners=PLAINTEXT://{_network.AddressOf(Id)}:{BrokerPorts + Id}",
+                .. settings,
+            ]);
+    }
+
     /// <summary>The node of this id, counted from 1.</summary>
     public BrokerProcess Node(int id) => Nodes[id - 1];
 

@@ -14,6 +14,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
         nameof(ConformanceTests),
         nameof(GroupFaultTests),
         nameof(TransactionFaultTests),
+        nameof(S3ClusterTests),
         nameof(LibraryWorkloadTests),
         nameof(StoppedLeaderTests),
         nameof(UnreachableLeaderTests),
