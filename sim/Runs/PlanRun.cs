@@ -180,8 +180,7 @@ public sealed class PlanRun : IPlanRun
             World.AddNode(new NodeId(id), shard => _programs.StartReader(topic, shard));
         }
         Converge(readers, _expected.Done.Contains, "a topic could not be read back", deadline);
-        AwaitTiers(deadline);
-        AwaitReplicas(deadline);
+        AwaitReplicas(AwaitTiers(deadline));
         if (World.Violation is null && World.Now < _until)
         {
             _oracles.OnRest();
@@ -216,25 +215,31 @@ public sealed class PlanRun : IPlanRun
 
     private void AwaitShareGroups(Instant deadline)
     {
-        Await(() => _oracles.Shares?.Unfinished(), deadline);
+        Await(() => _oracles.Shares?.Unfinished(), () => deadline);
         _oracles.Shares?.IsDrained = true;
     }
 
-    private void AwaitTiers(Instant deadline)
+    /// <summary>Uploads in tiny parts take long, so each moves the deadline. Returns it.</summary>
+    private Instant AwaitTiers(Instant deadline)
     {
-        if (_oracles.Tiers is { } tiers && World.Promises.Judges(TierOracles.Tidy, ExcuseForRecovery))
+        const long UploadMs = 20_000;
+        if (_oracles.Tiers is not { } tiers || !World.Promises.Judges(TierOracles.Tidy, ExcuseForRecovery))
         {
-            Await(() => tiers.Unfinished() is { } words ? new(TierOracles.Tidy, words) : null, deadline);
+            return deadline;
         }
+        Await(() => tiers.Unfinished() is { } words ? new(TierOracles.Tidy, words) : null, Moved);
+        return Moved();
+
+        Instant Moved() => Instant.Max(deadline, tiers.UploadedAt.PlusMs(UploadMs));
     }
 
     /// <summary>Runs until a check that is too expensive for each event finds nothing.</summary>
-    private void Await(Func<BrokenPromise?> unfinished, Instant deadline)
+    private void Await(Func<BrokenPromise?> unfinished, Func<Instant> deadline)
     {
         const long LookEveryMs = 100;
         while (World.Violation is null && World.Now < _until && unfinished() is { } broken)
         {
-            if (World.Now < deadline)
+            if (World.Now < deadline())
             {
                 World.RunUntil(Instant.Min(World.Now.PlusMs(LookEveryMs), _until));
             }

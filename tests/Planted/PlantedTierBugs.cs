@@ -43,7 +43,7 @@ internal static class PlantedTierBugs
         ]),
 
         // Batches come from the store, and their aborted transactions do not (Redpanda 7043).
-        new("tier-aborts-not-read", [], [
+        new("tier-aborts-not-read", ["F2"], [
             new(
                 "engine/Node/Requests/Fetching/FetchReading.cs",
                 "IsReadCommitted ? slice.Aborted : []",

@@ -26,6 +26,10 @@ internal sealed class RestorePrinter(Output output, bool isJson)
             });
             return;
         }
+        if (topics.Count == 0)
+        {
+            output.Error.WriteLine("The store has no topics. Is the URL that of remote.log.storage.url?");
+        }
         var table = new TextTable("TOPIC", "PARTITIONS", "SIZE-MB", "NEWEST-RECORD", "FOLDER");
         topics.ForEach(it => table.Add(
             it.Name, $"{it.PartitionCount}", $"{it.SizeBytes / 1e6:F1}", Date(it.NewestMs), it.Folder));

@@ -39,7 +39,8 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
     private CommittedTransactions? Transactions =>
         broker.Oracles.Transactions.Partitions.GetValueOrDefault(_partition.Name);
 
-    private long LogStart => broker.StartOf(_partition).Value;
+    /// <summary>Stays while a topic that is tiered anew has no known start.</summary>
+    private long LogStart => field = long.Max(field, broker.StartOf(_partition).Value);
 
     /// <summary>
     /// Call after the load, for each request, and when the group's configs may have changed.

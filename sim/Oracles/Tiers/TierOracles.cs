@@ -37,6 +37,12 @@ internal sealed class TierOracles : IOracle
     /// <summary>Called when a leader deletes the records of a partition below an offset.</summary>
     public Action<TopicPartition, Offset>? Deleting { get; set; }
 
+    /// <summary>When a leader last added a segment to its manifest.</summary>
+    public Instant UploadedAt { get; private set; }
+
+    /// <summary>When the metadata last discarded a folder; null if it never has.</summary>
+    public Instant? DiscardedAt { get; private set; }
+
     AppendEvents IOracle.Reads => AppendEvents.None;
 
     public static TierOracles AddTo(World world, LogAudit audit, Func<MetadataImage> newest)
@@ -76,6 +82,8 @@ internal sealed class TierOracles : IOracle
         switch (happened)
         {
             case ManifestConfirmed confirmed:
+                var before = _confirmed.GetValueOrDefault((node, confirmed.Keys.Folder)).Manifest;
+                UploadedAt = before?.End < confirmed.Manifest.End ? time : UploadedAt;
                 _confirmed[(node, confirmed.Keys.Folder)] = confirmed;
                 OnConfirmed(confirmed);
                 break;
@@ -101,6 +109,7 @@ internal sealed class TierOracles : IOracle
         {
             _audit.Starts.OnDiscarded(_owners[folder].Name);
             _used.Remove(folder);
+            DiscardedAt = _world.Now;
         }
     }
 

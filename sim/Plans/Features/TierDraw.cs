@@ -60,13 +60,17 @@ internal static class TierDraw
     /// <summary>A churned topic has no history that depends on its policy.</summary>
     private static bool Fits(Plan plan, TopicPlan topic) => !topic.IsCompacted || plan.IsChurned(topic);
 
-    /// <summary>The local limits are below each limit that plans give to the whole log.</summary>
+    /// <summary>
+    /// The local limits are below each limit that plans give to the whole log. Some topics keep all records
+    /// in both tiers, where retention.bytes must count each only once.
+    /// </summary>
     private static TopicPlan Tiered(TopicPlan topic, Prng random)
     {
         var (local, whole) = random.Chance(1, 2)
             ? (Topic.LocalRetentionMs, Topic.RetentionMs)
             : (Topic.LocalRetentionBytes, Topic.RetentionBytes);
         var most = topic.Number(whole.Name) is >= 0 and < 200 and var limit ? limit : 200;
+        var keepsAll = topic.Number(Topic.RetentionBytes.Name) > 0 && random.Chance(1, 3);
         return topic with
         {
             Configs = topic.Configs.SetItems(
@@ -74,7 +78,7 @@ internal static class TierDraw
                 new(Topic.RemoteStorageEnable.Name, "true"),
                 new(Topic.RemoteLogDeleteOnDisable.Name, "true"),
                 new(Topic.CleanupPolicy.Name, "delete"),
-                new(local.Name, $"{random.Between(0, most)}"),
+                new(local.Name, $"{(keepsAll ? TopicSettings.AsWholeLog : random.Between(0, most))}"),
             ]),
         };
     }

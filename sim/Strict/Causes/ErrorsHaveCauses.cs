@@ -103,7 +103,8 @@ internal sealed class ErrorsHaveCauses(
 
     /// <summary>The node's clock may run a little fast.</summary>
     private bool HasMetShortTimeout(ServedCall call) =>
-        call.Api is >= ApiKey.InitializeShareGroupState and <= ApiKey.ReadShareGroupStateSummary
+        call.Api is (>= ApiKey.InitializeShareGroupState and <= ApiKey.ReadShareGroupStateSummary)
+            or ApiKey.ShareAcknowledge or ApiKey.ShareFetch
         && call.Server.Setting("share.coordinator.write.timeout.ms", long.MaxValue)
             is < ResponsesArePrompt.ResponseMaxMs and var timeoutMs
         && cluster.World.Now.MsSince(call.BeganAt) >= timeoutMs * 9 / 10;
