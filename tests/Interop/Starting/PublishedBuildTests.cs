@@ -26,10 +26,8 @@ public sealed partial class PublishedBuildTests
     {
         using var folder = new TemporaryFolder();
         var runner = Path.Combine(RepositoryFolder.Root, "runner");
-        await using var publish = ChildProcess.Start(
-            CommandLine.Of("dotnet", ["publish", runner, "--ucr", "-o", folder.Path, .. flags]));
-        Assert.True(await publish.Ends(TimeSpan.FromMinutes(20)));
-        publish.Result().Succeeded();
+        (await Run(CommandLine.Of("dotnet", ["publish", runner, "--ucr", "-o", folder.Path, .. flags])))
+            .Succeeded();
 
         await Compare(0, "sim", "faults");
         await Compare(0, "sim", "run", "--seed", "1..8", "--security", "all", "--shards", "2");
@@ -38,10 +36,18 @@ public sealed partial class PublishedBuildTests
 
         async Task Compare(int exitCode, params string[] arguments)
         {
-            var ordinary = await ClientProgram.Run(TestbedProgram.Run(arguments));
-            var native = await ClientProgram.Run(CommandLine.Of(folder.PathOf("testbed"), arguments));
+            var ordinary = await Run(TestbedProgram.Run(arguments));
+            var native = await Run(CommandLine.Of(folder.PathOf("testbed"), arguments));
             Assert.True(native.ExitCode == exitCode, $"{native.Command}: {native.Errors}");
             Assert.Equal(WallTime.Replace(ordinary.Text, ""), WallTime.Replace(native.Text, ""));
         }
+    }
+
+    /// <summary>A sweep takes longer than <see cref="ClientProgram"/> allows on a busy machine.</summary>
+    private static async Task<ClientRun> Run(CommandLine command)
+    {
+        await using var process = ChildProcess.Start(command);
+        Assert.True(await process.Ends(TimeSpan.FromMinutes(20)), $"{command} has not ended");
+        return process.Result();
     }
 }
