@@ -67,8 +67,7 @@ internal sealed class FolderTree(string path, bool mayCreate)
         }
         return Path.Exists(_mark)
             ? null
-            : "the folder is gone or was replaced, as after an unmount; mount its volume again, "
-                + "or restart to use the folder as it is now";
+            : "the folder is gone or was replaced, as after an unmount; mount its volume again";
     }
 
     /// <summary>

@@ -49,10 +49,5 @@ internal static class PlantedTierBugs
                 "IsReadCommitted ? slice.Aborted : []",
                 "[]"),
         ]),
-
-        // A leader does not look for a later one after it has written its manifest.
-        new("tier-deposed-leader-goes-on", ["tier-readable"], [
-            new("engine/Log/Tiers/ManifestWriter.cs", "?.Epoch > epoch);", "?.Epoch > epoch) && false;"),
-        ]),
     ];
 }

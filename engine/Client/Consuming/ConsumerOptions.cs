@@ -36,6 +36,9 @@ public sealed record ConsumerOptions
     /// </summary>
     public bool StopsWhereTruncated { get; init; }
 
+    /// <summary>True to report a fetch's CORRUPT_MESSAGE, as Kafka's consumer does, not retry it.</summary>
+    internal bool StopsAtDamage { get; init; }
+
     public long RequestTimeoutMs { get; init; } = 30_000;
 
     /// <summary>Sees each partition of a successful fetch. The data is null if it has not changed.</summary>

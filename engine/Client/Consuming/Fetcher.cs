@@ -233,7 +233,8 @@ internal sealed class Fetcher : IWork
             _cluster.MarkStale(part.Partition.Id.Topic);
         }
         // Brokers also use UNKNOWN_SERVER_ERROR for transient failures, so Kafka's consumer retries it.
-        if (error.IsRetriable() || error == ErrorCode.UnknownServerError)
+        if ((error.IsRetriable() || error == ErrorCode.UnknownServerError)
+            && !(error == ErrorCode.CorruptMessage && _options.StopsAtDamage))
         {
             part.Partition.OnRetry(_cluster.Shard.Now);
         }

@@ -174,8 +174,8 @@ public sealed class BrokerMembership(
             "another broker has registered the same log directories; if they are copies, give one "
             + "broker new directories",
         ErrorCode.UnsupportedVersion =>
-            "this release does not support the cluster's metadata.version; use a newer release"
-                + (self.HasObjectStore ? "" : ". If topics are tiered, set remote.log.storage.url instead"),
+            (self.HasObjectStore ? "" : "if topics are tiered, set remote.log.storage.url. Otherwise ")
+                + "this release does not support the cluster's metadata.version; use a newer release",
         ErrorCode.InvalidRequest => $"node.id={self.Id} cannot be registered",
         _ => null,
     };

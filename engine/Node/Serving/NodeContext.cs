@@ -192,6 +192,7 @@ public sealed class NodeContext
         Tiers.Context = new(Shard, store, Metadata, () => Values.InForce)
         {
             Self = Settings.NodeId,
+            Directories = () => Directories,
             HasController = () =>
                 Metadata.Problem is null && Quorum is { } it && it.LiveLeader != NodeId.None,
         };

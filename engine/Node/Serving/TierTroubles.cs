@@ -21,6 +21,13 @@ internal static class TierTroubles
             var words = $"the object store {store.Name} fails: {failure}";
             return [new(NodeTrouble.StoreFailing, store.Name, words, $"Repair the store. {Effect}")];
         }
+        if (tiers.Context.Roster.IsLost)
+        {
+            var words = $"the object store {store.Name} lacks the objects that this broker has seen";
+            var fix = "Correct remote.log.storage.url or mount its volume, and restart. If the objects are "
+                + $"lost for good, delete {StoreReceipt.FileName} in each log directory. {Effect}";
+            return [new(NodeTrouble.StoreFailing, store.Name, words, fix)];
+        }
         var troubles = tiers.Leaders.SelectMany(OfLeader).ToList();
         if (store.IsSlow)
         {

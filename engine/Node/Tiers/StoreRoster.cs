@@ -9,57 +9,96 @@ using Testbed.Node.Replication;
 namespace Testbed.Node.Tiers;
 
 /// <summary>
-/// Finds out which brokers use the same store. Each broker writes an empty object, and lists those of the
-/// others. Without that check, brokers whose file:// URLs name a folder of their own machines would lose
-/// sight of records at each election.
+/// Finds out whether the broker's store is that of its cluster. Each broker writes an empty object, and lists
+/// those of the others. Without that check, a broker with a wrong URL or an unmounted volume would move
+/// records to a place where no later leader looks.
 /// </summary>
 internal sealed class StoreRoster(TierContext context)
 {
-    private readonly SortedSet<string> _keys = new(StringComparer.Ordinal);
-    private bool _isEntered;
+    private readonly StoreReceipt _receipt = new(context);
+    private readonly WaitList _checks = new(context.Shard);
+    private SortedSet<string> _keys = new(StringComparer.Ordinal);
     private bool _isChecking;
+
+    /// <summary>True if the store lacks the cluster's folder, although this broker has seen it.</summary>
+    public bool IsLost { get; private set; }
+
+    /// <summary>True while the store is known to have the cluster's folder.</summary>
+    public bool IsVerified { get; private set; }
+
+    /// <summary>True once a log directory records that. No local segment is deleted before.</summary>
+    public bool HasReceipt { get; private set; }
 
     private string? Folder => TieredTopics.ClusterFolder(context.Image) is { } it ? $"{it}brokers/" : null;
 
-    /// <summary>Returns a possible next leader that has not written to this store, or null.</summary>
-    public int? StrangerAmong(Assignment assignment) => assignment.Replicas
-        .Where(it => assignment.Isr.Contains(it) || context.Image.Broker(new(it)) is { IsActive: true })
-        .Select(static it => (int?)it)
-        .FirstOrDefault(it => it != context.Self.Value && !_keys.Contains($"{Folder}{it}"));
+    /// <summary>
+    /// Returns a broker that has not written to this store, if it may lead next, or if most brokers have not.
+    /// </summary>
+    public int? StrangerAmong(Assignment assignment)
+    {
+        var active = context.Image.LiveBrokers.Select(static it => it.Id.Value).ToList();
+        var absent = active.FindAll(IsAbsent);
+        return assignment.Replicas.Where(it => assignment.Isr.Contains(it) || active.Contains(it))
+            .Concat(2 * absent.Count >= active.Count ? absent : [])
+            .Select(static it => (int?)it)
+            .FirstOrDefault(it => IsAbsent(it!.Value));
+    }
 
     /// <summary>Also probes the store, so that an idle broker notices its failure and its recovery.</summary>
     public async EngineTask Check()
     {
         if (_isChecking)
         {
+            await _checks.Wait(Instant.Never);
             return;
         }
         _isChecking = true;
-        var (store, folder) = (context.Store, Folder);
-        if (folder is null)
+        if (Folder is { } folder)
         {
-            await store.List(StoreEntryKind.Folders, "", null);
+            await Verify(folder);
         }
         else
         {
-            await Enter($"{folder}{context.Self}");
-            var listing = await store.ListAll(StoreEntryKind.Objects, folder);
-            _keys.UnionWith(listing.Entries.Select(static entry => entry.Key));
+            await context.Store.List(StoreEntryKind.Folders, "", null);
         }
         _isChecking = false;
+        _checks.WakeAll();
+    }
+
+    private bool IsAbsent(int broker) => broker != context.Self.Value && !_keys.Contains($"{Folder}{broker}");
+
+    private async EngineTask Verify(string folder)
+    {
+        var listing = await context.Store.ListAll(StoreEntryKind.Objects, folder);
+        if (!listing.Result.IsOk)
+        {
+            return;
+        }
+        _keys = new(listing.Entries.Select(static entry => entry.Key), StringComparer.Ordinal);
+        var wasUsed = _keys.Count > 0 ? false : await _receipt.Exists();
+        IsLost = wasUsed == true;
+        if (wasUsed != false)
+        {
+            IsVerified = false;
+            return;
+        }
+        IsVerified = await Enter($"{folder}{context.Self}");
+        HasReceipt = IsVerified && await _receipt.Write();
     }
 
     /// <summary>A failure of the store lasts until a request of the same kind has succeeded.</summary>
-    private async EngineTask Enter(string key)
+    private async EngineTask<bool> Enter(string key)
     {
-        if (!_isEntered || context.Store.Failure is not null)
+        var isEntered = _keys.Contains(key);
+        if (!isEntered || context.Store.Failure is not null)
         {
-            _isEntered |= (await context.Store.Put(key, default)).IsOk;
+            isEntered |= (await context.Store.Put(key, default)).IsOk;
         }
         if (context.Store.Failure is not null)
         {
             await context.Store.Read(key, 0, new byte[1]);
             await context.Store.Delete($"{key}.probe");
         }
+        return isEntered;
     }
 }

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Controller;
@@ -16,6 +17,7 @@ internal sealed class TierContext
     {
         (Shard, Metadata, Values) = (shard, metadata, values);
         Store = new WatchedStore(shard, store);
+        Roster = new StoreRoster(this);
         _copies = new TransferRate(shard, () => values().Get(Setting.Tier.CopyMaxBytesPerSecond));
         Cache = new RemoteCache(
             shard, Store, new TransferRate(shard, () => values().Get(Setting.Tier.FetchMaxBytesPerSecond)));
@@ -33,6 +35,10 @@ internal sealed class TierContext
     public WatchedStore Store { get; }
 
     public RemoteCache Cache { get; }
+
+    public StoreRoster Roster { get; }
+
+    public required Func<IEnumerable<LogDirectory>> Directories { get; init; }
 
     public required NodeId Self { get; init; }
 

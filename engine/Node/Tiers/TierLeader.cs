@@ -131,7 +131,12 @@ internal sealed class TierLeader
     private async EngineTask Write()
     {
         _isWriting = true;
-        Problem = (Wanted is null ? await Claim() : null) ?? (IsCurrent ? await Confirm(Wanted!) : null);
+        if (!_context.Roster.IsVerified)
+        {
+            await _context.Roster.Check();
+        }
+        Problem = !_context.Roster.IsVerified ? "the store is not known to be that of this cluster"
+            : (Wanted is null ? await Claim() : null) ?? (IsCurrent ? await Confirm(Wanted!) : null);
         if (Problem is null)
         {
             _pause.Reset();

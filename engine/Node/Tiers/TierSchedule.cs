@@ -5,7 +5,7 @@ using Testbed.Node.Settings;
 namespace Testbed.Node.Tiers;
 
 /// <summary>Gives the tiered partitions their turns in the order of arrival, a few at a time.</summary>
-internal sealed class TierSchedule(TierContext context, StoreRoster roster)
+internal sealed class TierSchedule(TierContext context)
 {
     private readonly Queue<TierLeader> _waiting = new();
     private readonly HashSet<TierLeader> _scheduled = [];    // waiting or running
@@ -37,7 +37,7 @@ internal sealed class TierSchedule(TierContext context, StoreRoster roster)
         await context.Shard.Yield();    // the caller may be in the middle of a change of roles
         while (_workerCount <= WorkersMax && _waiting.TryDequeue(out var leader))
         {
-            if (await leader.Upkeep.Run(roster))
+            if (await leader.Upkeep.Run())
             {
                 _waiting.Enqueue(leader);
             }

@@ -33,9 +33,9 @@ internal sealed class TierUpkeep(TierContext context, TierLeader leader)
     private bool MayChangeLog => leader.IsCurrent && !Partition.IsLocked;
 
     /// <summary>Returns true if more segments wait for their upload.</summary>
-    public async EngineTask<bool> Run(StoreRoster roster)
+    public async EngineTask<bool> Run()
     {
-        if (!await leader.Save())
+        if (!await leader.Save() || !context.Roster.IsVerified)
         {
             return false;
         }
@@ -45,7 +45,7 @@ internal sealed class TierUpkeep(TierContext context, TierLeader leader)
         {
             return false;
         }
-        await DeleteLocal(roster);
+        await DeleteLocal();
         await DeleteRemote();
         return hasMore;
     }
@@ -96,20 +96,21 @@ internal sealed class TierUpkeep(TierContext context, TierLeader leader)
         return sizeBytes > 0;
     }
 
-    private async EngineTask DeleteLocal(StoreRoster roster)
+    private async EngineTask DeleteLocal()
     {
-        if (MayChangeLog && FindStranger(roster) is not null)
+        if (MayChangeLog && (!context.Roster.HasReceipt || FindStranger() is not null))
         {
-            await roster.Check();
+            await context.Roster.Check();
         }
-        if (!MayChangeLog)
+        if (!MayChangeLog || !context.Roster.IsVerified)
         {
             return;
         }
         var (manifest, local) = (leader.Confirmed!, new LocalTier(_shard, Partition.Log));
         Partition.Log.AdvanceStart(Offset.Min(manifest.Start, Partition.HighWatermark));
-        Stranger = FindStranger(roster);
-        var end = Offset.Min(Stranger is null ? manifest.End : manifest.Start, Partition.HighWatermark);
+        Stranger = FindStranger();
+        var isSafe = Stranger is null && context.Roster.HasReceipt;
+        var end = Offset.Min(isSafe ? manifest.End : manifest.Start, Partition.HighWatermark);
         if (await local.DeleteUploaded(end) > 0)
         {
             _shard.Trace.Mark("tier-local-deleted");
@@ -120,8 +121,8 @@ internal sealed class TierUpkeep(TierContext context, TierLeader leader)
         }
     }
 
-    private int? FindStranger(StoreRoster roster) => leader.Confirmed!.End > Partition.Log.StartOffset
-        ? roster.StrangerAmong(Partition.Leading!.Assignment)
+    private int? FindStranger() => leader.Confirmed!.End > Partition.Log.StartOffset
+        ? context.Roster.StrangerAmong(Partition.Leading!.Assignment)
         : null;
 
     /// <summary>

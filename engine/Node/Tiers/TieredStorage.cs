@@ -16,10 +16,9 @@ namespace Testbed.Node.Tiers;
 internal sealed class TieredStorage(PartitionTable partitions) : IWork, IRoleWatcher, IMetadataWatcher
 {
     private readonly SortedDictionary<(Uuid Topic, int Index), TierLeader> _leaders = [];
-    private StoreRoster? _roster;    // this field and those below are null before Start
-    private StoreJanitor? _janitor;
+    private StoreJanitor? _janitor;    // this field and those below are null before Start
     private TierSchedule? _schedule;
-    private object? _folders;        // the folders in the metadata at the last round
+    private object? _folders;          // the folders in the metadata at the last round
 
     /// <summary>Null without remote.log.storage.url.</summary>
     public TierContext? Context { get; set; }
@@ -80,8 +79,7 @@ internal sealed class TieredStorage(PartitionTable partitions) : IWork, IRoleWat
         {
             return;
         }
-        (_roster, _janitor) = (new StoreRoster(Context), new StoreJanitor(Context));
-        _schedule = new TierSchedule(Context, _roster);
+        (_janitor, _schedule) = (new StoreJanitor(Context), new TierSchedule(Context));
         self.Watch(this);
         Context.Metadata.Watch(this);
         Run(0);
@@ -120,7 +118,7 @@ internal sealed class TieredStorage(PartitionTable partitions) : IWork, IRoleWat
     {
         _folders = Context!.Image.Configs(TieredTopics.Resource);
         Context.Cache.Expire();
-        _ = _roster!.Check();
+        _ = Context.Roster.Check();
         _ = _janitor!.Run();
         foreach (var leader in _leaders.Values.Where(static leader => !leader.IsAssigned).ToList())
         {

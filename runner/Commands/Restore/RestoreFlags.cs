@@ -47,6 +47,10 @@ internal sealed class RestoreFlags
             {
                 result.AddError("name the store with --from s3://bucket/prefix, or with --store-config.");
             }
+            if (result.GetValue(From) is { } url && !url.Contains("://"))
+            {
+                result.AddError($"--from '{url}' is no URL: write s3://bucket/prefix or file:///folder.");
+            }
             if (!FlagRules.IsGiven(result, List) && !FlagRules.IsGiven(result, Topic))
             {
                 result.AddError("give --topic to restore a topic, or --list to see what the store has.");

@@ -174,7 +174,10 @@ internal sealed class RestoreWriter(ClusterClient cluster, TopicPartition partit
             }
             if (!await cluster.PauseToRetry(error, backoff, deadline))
             {
-                throw new CommandException($"{partition}: {ClientErrors.Words(error)}");
+                var needs = error == ErrorCode.TopicAuthorizationFailed
+                    ? ". A restore needs Read, Write, Delete, Alter and AlterConfigs on the topic"
+                    : "";
+                throw new CommandException($"{partition}: {ClientErrors.Words(error)}{needs}");
             }
             cluster.MarkStale(partition.Topic);
         }

@@ -36,7 +36,8 @@ internal static class ErrorAdvice
         ErrorCode.BrokerNotAvailable =>
             "testbed brokers lists the available brokers",
         ErrorCode.RequestTimedOut or ErrorCode.NetworkException =>
-            "the broker did not answer in time; see whether it runs and is not overloaded",
+            "the broker did not answer in time; see whether it runs and is not overloaded "
+            + "(testbed health also checks its object store)",
         ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge =>
             "larger than the topic's max.message.bytes; raise that or send smaller records",
         ErrorCode.UnsupportedCompressionType =>
@@ -54,7 +55,7 @@ internal static class ErrorAdvice
         ErrorCode.InvalidRecord =>
             "the topic rejected the record; a compacted topic requires a key in every record",
         ErrorCode.CorruptMessage =>
-            "bytes were damaged on the way or on the broker's disk",
+            "bytes were damaged on the way or on the broker's disk or in its object store",
         ErrorCode.UnsupportedVersion =>
             "the broker does not support this request, or the port is a controller's: use a broker's port",
         ErrorCode.TopicAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed

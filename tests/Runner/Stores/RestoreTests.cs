@@ -96,6 +96,17 @@ public sealed class RestoreTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task The_console_consumer_stops_at_a_damaged_object()
+    {
+        await Damage();
+
+        var run = await Run(_source, "consume --topic t --from-beginning --exit-at-end");
+
+        Assert.Equal((ExitCode.Failed, SegmentRecords), (run.ExitCode, run.Lines.Length));
+        Assert.Contains("CORRUPT_MESSAGE", run.Error);
+    }
+
+    [Fact]
     public async Task Damaged_records_are_left_out_on_request()
     {
         var all = await Records(_source);

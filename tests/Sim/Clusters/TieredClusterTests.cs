@@ -86,6 +86,20 @@ public sealed class TieredClusterTests
     }
 
     [Fact]
+    public void Segments_stay_on_the_disk_of_an_only_replica_whose_store_the_other_brokers_do_not_use()
+    {
+        var other = new SimStore(_bench.World);
+        _bench.StoreOf = node => node == _leader ? other : _bench.World.Store;
+        Restart(_leader);
+        _bench.Run(() => _bench.Admin.CreateTopics([Wish() with { Assignment = [[_leader.Value]] }], 5_000));
+
+        Write(30);
+
+        Assert.NotEmpty(Tier(_leader).Confirmed!.Segments);
+        Assert.Equal(Offset.Zero, Replica(_leader).Log.StartOffset);
+    }
+
+    [Fact]
     public void A_topic_is_not_tiered_while_a_broker_has_no_store()
     {
         _bench.StoreOf = node => node == _spare ? null : _bench.World.Store;

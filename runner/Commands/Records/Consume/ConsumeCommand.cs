@@ -42,7 +42,7 @@ internal sealed class ConsumeCommand
         _output = output;
         _decodes = flags.Formatter.Decodes(parsed);
         _target = flags.Settings.Target(flags.Client, parsed, usesRegistry: _decodes is not (false, false));
-        _options = ConsumeSettings.OfFetches.Apply(new ConsumerOptions(), _target.Settings);
+        _options = ConsumeSettings.OfFetches.Apply(new() { StopsAtDamage = true }, _target.Settings);
         _share = flags.Share is { } share
             ? (ShareConsumeFlags.Options(flags, parsed, _target, output.IsKafkaScript), share.Verdict(parsed))
             : null;

@@ -54,6 +54,27 @@ public sealed class TieredNodeTests
     }
 
     [Fact]
+    public void A_store_that_has_lost_all_objects_counts_as_dead_until_they_are_back()
+    {
+        var bucket = _bench.Store.Bucket;
+        Node.Stop();
+        var objects = bucket.Keys.Select(key => (Key: key, Bytes: bucket.Objects[key])).ToList();
+        objects.ForEach(it => bucket.Delete(it.Key));
+        Node.Crash(CrashKind.Process);
+        Assert.Equal(ErrorCode.None, Node.Write(TieredBench.Topic, "5"));
+        Node.RunForMs(5_000);
+
+        Assert.Empty(bucket.Keys);
+        Assert.Equal(5, _bench.Log.StartOffset.Value);
+        Assert.Equal(ErrorCode.OffsetNotAvailable, _bench.ListOffset(Earliest).Error);
+        Assert.Contains("lacks the objects", Assert.Single(Node.Status.Troubles).Words);
+
+        objects.ForEach(it => bucket.Put(it.Key, it.Bytes));
+        _bench.Offload(1);
+        Assert.Equal((0, 5, 6), (_bench.Read(0), _bench.Read(5), _bench.Read(6)));
+    }
+
+    [Fact]
     public void A_new_leader_reads_its_manifest_before_it_tells_the_end_of_a_remote_epoch()
     {
         Node.Restart();
