@@ -141,7 +141,7 @@ internal sealed class TierReads(TierLeader leader)
         var start = leader.Start;
         if (local.Record?.Offset < start)
         {
-            return null;    // the record was deleted during the search
+            return await SearchAgain(timestampMs, bound);
         }
         var search = new RemoteTimeSearch(leader.Remote, manifest, start, Offset.Min(bound, Log.StartOffset));
         var found = await (timestampMs is { } leastMs
@@ -150,8 +150,16 @@ internal sealed class TierReads(TierLeader leader)
         Note(search.Failure, start);
         Shard.Trace.Mark("tier-searched");
         return search.Failure is null ? found is null ? local : new TimeSearchResult(IoStatus.Ok, found)
-            : search.Failure.Status == RemoteStatus.Unavailable || start != leader.Start ? null
+            : search.Failure.Status == RemoteStatus.Unavailable ? null
+            : start != leader.Start ? await SearchAgain(timestampMs, bound)
             : new TimeSearchResult(IoStatus.Failed, null);
+    }
+
+    /// <summary>Repeats a search during which its records were deleted.</summary>
+    private async EngineTask<TimeSearchResult?> SearchAgain(long? timestampMs, Offset bound)
+    {
+        Shard.Trace.Mark("tier-search-repeated");
+        return leader.IsCurrent ? await Search(timestampMs, bound) : null;
     }
 
     private async EngineTask AnnounceWhenLoaded(Offset from, RemotePiece? piece)

@@ -110,7 +110,14 @@ internal sealed class TieredStorage(PartitionTable partitions) : IWork, IRoleWat
     {
         if (!Context!.IsStopped && !ReferenceEquals(_folders, Context.Image.Configs(TieredTopics.Resource)))
         {
+            var earlier = _leaders.Values.ToList();
             BeginRound();
+
+            // The log start offset changes with the folder, also for the fetch sessions that rest.
+            foreach (var leader in earlier.Union(_leaders.Values).Except(earlier.Intersect(_leaders.Values)))
+            {
+                leader.Reads.Announce();
+            }
         }
     }
 

@@ -113,6 +113,10 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
                 replica.Check(CompactionIsExact.PromiseId, CompactionIsExact.OfResult(replica, log, keysMax));
                 break;
             case CleaningStopped log when Find(node, log.Partition) is { } replica:
+                if (log.Reason.EndsWith(nameof(IoStatus.NoSpace), StringComparison.Ordinal))
+                {
+                    _nodes[node.Value].Progress.Restart();    // the reserve refuses without a disk error
+                }
                 replica.IsUncleanable |= _nodes[node.Value].Work.MayOverflowMap(replica);
                 break;
             default:

@@ -46,6 +46,9 @@ public sealed class UnsyncedIsLimited(Func<string, UnsyncedLimit> limitOf) : IOr
             case LogTruncating log:
                 times.Forget(log.Partition);
                 break;
+            case LogWentOffline log:    // its disk takes no more syncs
+                times.Forget(log.Partition);
+                break;
             case NodeCrashed:
                 times.Clear();
                 break;

@@ -40,9 +40,6 @@ internal sealed class TierOracles : IOracle
     /// <summary>When a leader last added a segment to its manifest.</summary>
     public Instant UploadedAt { get; private set; }
 
-    /// <summary>When the metadata last discarded a folder; null if it never has.</summary>
-    public Instant? DiscardedAt { get; private set; }
-
     AppendEvents IOracle.Reads => AppendEvents.None;
 
     public static TierOracles AddTo(World world, LogAudit audit, Func<MetadataImage> newest)
@@ -109,7 +106,6 @@ internal sealed class TierOracles : IOracle
         {
             _audit.Starts.OnDiscarded(_owners[folder].Name);
             _used.Remove(folder);
-            DiscardedAt = _world.Now;
         }
     }
 

@@ -52,6 +52,6 @@ internal enum ErrorCause
     /// <summary>A consumer reads from a follower whose old records are in the object store.</summary>
     Offloaded = 8192,
 
-    /// <summary>The node reads remote records of a topic that has just been deleted.</summary>
+    /// <summary>The node reads remote records of a topic whose deletion it has not seen yet.</summary>
     Discarded = 16384,
 }

@@ -2,7 +2,6 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Node.Controller;
 using Testbed.Sim.Runs;
-using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
@@ -13,9 +12,6 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 internal static class StoreNeeds
 {
-    /// <summary>A broker of a quiet cluster applies a change of the metadata within this time.</summary>
-    private const long AppliedMs = 1_500;
-
     private const long Latest = -1;
 
     public static bool MeetsTrouble(Cluster cluster, ServedCall call) =>
@@ -23,23 +19,19 @@ internal static class StoreNeeds
         && TopicsOf(call).Any(name => IsTiered(call, name));
 
     /// <summary>
-    /// Whether a read may have missed an object of a discarded folder. The janitor waits neither for running
-    /// requests, nor until all brokers know of the deletion.
+    /// Whether the node has missed an object in a folder that the newest metadata has discarded. The janitor
+    /// does not wait until all brokers know that.
     /// </summary>
     public static bool MissesDiscarded(Cluster cluster, ServedCall call) =>
-        call.Api is ApiKey.Fetch or ApiKey.ShareFetch or ApiKey.ListOffsets
-        && (cluster.Oracles.Tiers?.DiscardedAt?.PlusMs(AppliedMs) >= call.BeganAt || IsStale(cluster, call));
+        call.Server.Running is { } node && node.Tiers.Leaders.Any(leader => leader.Reads.Damage is not null
+            && TieredTopics.FolderName(cluster.Oracles.NewestMetadata, leader.Partition.TopicId)
+                != TieredTopics.FolderName(node.Metadata.Image, leader.Partition.TopicId));
 
     /// <summary>Whether a consumer asks a follower for records that only the leader can read.</summary>
     public static bool IsBelowFollower(ServedCall call) =>
         call.Request is FetchRequest { RackId.Length: > 0 } && call.Server.Running is { } node
         && node.Partitions.All.Any(static it => !it.IsLeader && it.Log.Settings.IsTiered
             && it.Log.StartOffset.Value > 0);
-
-    private static bool IsStale(Cluster cluster, ServedCall call) =>
-        call.Server.Running is { } node && node.Tiers.Leaders.Any(leader => leader.Reads.Damage is not null
-            && TieredTopics.FolderName(cluster.Oracles.NewestMetadata, leader.Partition.TopicId)
-                != TieredTopics.FolderName(node.Metadata.Image, leader.Partition.TopicId));
 
     private static IEnumerable<string> TopicsOf(ServedCall call) => call.Request switch
     {

@@ -135,7 +135,8 @@ public sealed class WorldTrace
         SimDisk disk, in DiskRequest request, IoStatus status, uint crc, UnfinishedRename? rename)
     {
         Operation(disk.Node, new DiskDone(request, status, crc));
-        if ((rename is null ? request : rename.Meaning(disk, in request)) is { } shown)
+        var hasFailed = status is IoStatus.Failed or IoStatus.NoSpace;
+        if ((rename is null || hasFailed ? request : rename.Meaning(disk, in request)) is { } shown)
         {
             foreach (var watcher in WatchersOf(shown.Kind))
             {

@@ -97,7 +97,7 @@ public sealed class MixedClusterTests
         _bench.World.Restart(node);
 
         Assert.False(_bench.World.RunForMs(20_000));
-        Assert.Contains("the topic t has records in tiered storage", _bench.World.Violation!.Promise.Words);
+        Assert.Contains("t has records in the tiered storage of a", _bench.World.Violation!.Promise.Words);
     }
 
     [Fact]

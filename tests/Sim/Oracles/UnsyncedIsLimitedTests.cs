@@ -66,6 +66,21 @@ public sealed class UnsyncedIsLimitedTests
         node.AssertInnocent();
     }
 
+    [Fact]
+    public void A_log_that_is_offline_owes_no_sync()
+    {
+        var node = new WatchedDisk(isSyncedTopic: false, new UnsyncedLimit(long.MaxValue, 100));
+        Write(node, node.Open(Segment), 0);
+
+        foreach (var _ in Enumerable.Range(0, 30))
+        {
+            node.Bench.World.RunForMs(200);
+            node.Emit(new LogWentOffline(WatchedDisk.Partition, "the disk has failed"));
+        }
+
+        node.AssertInnocent();
+    }
+
     private static void Write(WatchedDisk node, IFile file, int offset)
     {
         node.Append(file, TinyBatch.Make(offset));
