@@ -36,8 +36,7 @@ internal static class ErrorAdvice
         ErrorCode.BrokerNotAvailable =>
             "testbed brokers lists the available brokers",
         ErrorCode.RequestTimedOut or ErrorCode.NetworkException =>
-            "the broker did not answer in time; see whether it runs and is not overloaded "
-            + "(testbed health also checks its object store)",
+            "the broker did not answer in time; see whether it runs, and what testbed health says",
         ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge =>
             "larger than the topic's max.message.bytes; raise that or send smaller records",
         ErrorCode.UnsupportedCompressionType =>
