@@ -53,7 +53,7 @@ internal static class PlantedLogBugs
 
         // A search by timestamp finds deleted records.
         new("search-below-start", ["L7"], [
-            new("engine/Log/Reading/TimestampSearch.cs", " && offset >= wanted.Start", ""),
+            new("engine/Log/Reading/BatchTimes.cs", " && offset >= start", ""),
         ]),
     ];
 }

@@ -175,8 +175,8 @@ internal static class PlantedReplicationBugs
         // Retention deletes records above the high watermark (KAFKA-5634).
         new("retention-above-committed", ["L6", "R1", "I2", "L9"], [
             new(
-                "engine/Log/Deleting/LogRetention.cs",
-                "HighWatermark = highWatermark,",
+                "engine/Log/Deleting/RetentionRule.cs",
+                "HighWatermark = committed,",
                 "HighWatermark = new Offset(long.MaxValue),"),
         ]) { Replicas = Most },
 

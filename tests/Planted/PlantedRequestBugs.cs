@@ -18,7 +18,7 @@ internal static class PlantedRequestBugs
         ]) { Replicas = 3 },
         new("lookup-skips-equal-timestamp", ["raw-log"], [
             new("engine/Node/Requests/Reading/ListOffsetsHandler.cs",
-                "FindByTimestamp(part.Timestamp,", "FindByTimestamp(part.Timestamp + 1,"),
+                "(long?)null : part.Timestamp;", "(long?)null : part.Timestamp + 1;"),
         ]),
         new("request-buffer-leaked", ["no-leak"], [
             new("engine/Node/Serving/Exchange.cs", "_frame.Buffer.Release();", ""),

@@ -138,11 +138,8 @@ internal static class PlantedStrictBugs
         new("first-offset-out-of-range", ["F6"], [
             new(
                 "engine/Node/Requests/Fetching/FetchReading.cs",
-                "&& !IsInRange(partition, part.Spec)",
-                """
-                && (!IsInRange(partition, part.Spec)
-                    || part.Spec.FetchOffset is > 0 and var at && at == partition.Log.StartOffset.Value)
-                """),
+                "return from <= partition.Log.EndOffset ?",
+                "return from <= partition.Log.EndOffset && (from.Value == 0 || from > partition.Log.StartOffset) ?"),
         ]),
 
         // The quorum's leader serves its log to an observer of another cluster.
