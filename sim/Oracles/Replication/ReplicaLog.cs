@@ -9,6 +9,8 @@ namespace Testbed.Sim.Oracles;
 public sealed class ReplicaLog
 {
     private readonly SortedList<long, BatchAppended> _batches = [];    // by base offset
+    private Offset _compactedAt;     // the log end offset at the last compaction
+    private Offset _compactedEnd;    // the same, or the lowest log end offset since then
 
     public Offset End { get; private set; }
 
@@ -55,9 +57,15 @@ public sealed class ReplicaLog
     public void EndAt(Offset end)
     {
         End = end;
+        _compactedEnd = Offset.Min(_compactedEnd, end);
         while (_batches.Count > 0 && _batches.Values[^1].EndOffset > end)
         {
             _batches.RemoveAt(_batches.Count - 1);
         }
     }
+
+    internal void OnCompacted() => (_compactedAt, _compactedEnd) = (End, End);
+
+    /// <summary>Whether the last compaction saw both offsets, and the first is not truncated.</summary>
+    internal bool WasCompactedWith(Offset first, Offset last) => first < _compactedEnd && last < _compactedAt;
 }

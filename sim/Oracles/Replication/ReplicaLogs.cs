@@ -35,6 +35,7 @@ public sealed class ReplicaLogs : IOracle
                 break;
             case CleanedSegmentWritten log:
                 _compacted.Add(log.Partition);
+                Of(node, log.Partition).OnCompacted();
                 break;
             case LogOpened log:
                 Of(node, log.Partition).EndAt(log.EndOffset);

@@ -28,7 +28,7 @@ internal sealed class StableOffsetIsExact(TransactionSteps steps, ReplicaLogs re
         }
     }
 
-    private static string? Judge(CommittedTransactions committed, ReplicaLog log, in PartitionView view)
+    internal static string? Judge(CommittedTransactions committed, ReplicaLog log, in PartitionView view)
     {
         var least = view.HighWatermark;
         foreach (var run in committed.Runs)
@@ -46,9 +46,13 @@ internal sealed class StableOffsetIsExact(TransactionSteps steps, ReplicaLogs re
         return view.LastStable < least ? $"no transaction is open below {least}" : null;
     }
 
-    /// <summary>Whether the replica has the transaction's first batch and no later marker.</summary>
+    /// <summary>
+    /// Whether the replica has the transaction's first batch and no later marker. A follower that has
+    /// truncated the marker may have removed that batch by compaction before.
+    /// </summary>
     private static bool IsOpenIn(CommittedTransactions committed, ReplicaLog log, TransactionRun run) =>
         log.Find(run.First) is not null
+        && !(run.Marker is { } ended && log.WasCompactedWith(run.First, ended))
         && !log.Between(run.First, log.End).Any(batch =>
             committed.Find(batch) is { Marker: not null } marker
             && marker.Batch.Producer.ProducerId == run.Producer);
