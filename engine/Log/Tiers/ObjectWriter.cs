@@ -10,8 +10,10 @@ namespace Testbed.Log;
 /// </summary>
 internal sealed class ObjectWriter(IShard shard, IObjectStore store, string key)
 {
-    private readonly Lease _part = shard.Buffers.Rent(shard.Knobs.TierPartBytes);
+    private const int FirstBytes = 64 * 1024;    // a small segment needs no buffer for a whole part
+
     private readonly List<string> _tags = [];
+    private Lease _part = shard.Buffers.Rent(int.Min(FirstBytes, shard.Knobs.TierPartBytes));
     private StoreUpload? _upload;
     private int _count;
 
@@ -25,6 +27,10 @@ internal sealed class ObjectWriter(IShard shard, IObjectStore store, string key)
                 return problem;
             }
             var count = int.Min(bytes.Length, shard.Knobs.TierPartBytes - _count);
+            if (_count + count > _part.Capacity)
+            {
+                Grow();
+            }
             bytes[..count].CopyTo(_part.Memory[_count..]);
             _count += count;
             bytes = bytes[count..];
@@ -38,6 +44,14 @@ internal sealed class ObjectWriter(IShard shard, IObjectStore store, string key)
         : await SendPart() ?? ProblemOf(await store.CompleteUpload(upload, _tags));
 
     public void Release() => _part.Release();
+
+    private void Grow()
+    {
+        var whole = shard.Buffers.Rent(shard.Knobs.TierPartBytes);
+        _part.Memory[.._count].CopyTo(whole.Memory);
+        _part.Release();
+        _part = whole;
+    }
 
     private async EngineTask<string?> SendPart()
     {

@@ -73,14 +73,16 @@ internal sealed class TieredBench
         return batch.BaseOffset;
     }
 
+    public static ListOffsetsRequest Lookup(long timestamp) => new()
+    {
+        ReplicaId = -1,
+        Topics = [new() { Name = Topic, Partitions = [new() { Timestamp = timestamp }] }],
+    };
+
     public (ErrorCode Error, long Offset) ListOffset(long timestamp)
     {
-        var request = new ListOffsetsRequest
-        {
-            ReplicaId = -1,
-            Topics = [new() { Name = Topic, Partitions = [new() { Timestamp = timestamp }] }],
-        };
-        var found = Node.Ask<ListOffsetsResponse>(Node.Connect(), request, 11).Topics[0].Partitions[0];
+        var response = Node.Ask<ListOffsetsResponse>(Node.Connect(), Lookup(timestamp), 11);
+        var found = response.Topics[0].Partitions[0];
         return (found.ErrorCode, found.Offset);
     }
 
