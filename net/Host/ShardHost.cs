@@ -23,6 +23,7 @@ namespace Testbed.Net;
 public sealed class ShardHost : IShard
 {
     private readonly Queue<WorkItem> _queue = new();    // used only by the shard thread
+    private readonly Queue<WorkItem> _afterReceive = new();
     private readonly Inbox _inbox = new();
     private readonly EventHeap<WorkItem> _timers = new();
     private readonly Dictionary<string, Prng> _streams = new(StringComparer.Ordinal);
@@ -45,6 +46,7 @@ public sealed class ShardHost : IShard
     private bool _isNowRead;               // _now is valid for the current unit of work
     private Instant _now;
     private long _waitedTicks;
+    private int _receivedCount;            // the first items of _afterReceive, which have seen a poll
     private int _unitsBetweenSockets;      // what is left of this turn's budget
 
     /// <summary>Creates the shard without starting its thread or opening its log directories.</summary>
@@ -184,6 +186,12 @@ public sealed class ShardHost : IShard
         ((ShardHost)other).Post(message);
     }
 
+    void IShard.PostAfterReceive(IWork work, long token)
+    {
+        Invariant.Assert(IsOnShard);
+        _afterReceive.Enqueue(new WorkItem(work, token));
+    }
+
     MemoryBudget IShard.Memory => _memory;
 
     int IShard.OpenLogsMax => Descriptors.LogsMax;
@@ -298,11 +306,12 @@ public sealed class ShardHost : IShard
     /// <summary>Runs one iteration of the loop. A boot action that never returns may call it.</summary>
     internal void Turn()
     {
-        RunQueue(NetLimits.UnitsPerTurn);
+        RunAfterReceive(RunQueue(NetLimits.UnitsPerTurn));
         _unitsBetweenSockets = NetLimits.UnitsBetweenSockets;
         FireTimers();
         _network.FlushDirty();
         StoreNumbers();
+        _receivedCount = _afterReceive.Count;
         var waitMs = WaitMs();
         var beganTicks = waitMs == 0 ? 0 : ReadWorkClock();
         var ready = _poller.Wait(waitMs);
@@ -335,6 +344,20 @@ public sealed class ShardHost : IShard
         return budget;
     }
 
+    /// <summary>Queues the work that has waited for the last poll, behind what that poll has caused.</summary>
+    private void RunAfterReceive(int budget)
+    {
+        if (_receivedCount == 0)
+        {
+            return;
+        }
+        for (; _receivedCount > 0; _receivedCount--)
+        {
+            _queue.Enqueue(_afterReceive.Dequeue());
+        }
+        RunQueue(budget);
+    }
+
     /// <summary>
     /// Fires the timers that are due. The loop is bounded, so that callbacks that set new timers cannot
     /// prolong the iteration indefinitely.
@@ -361,7 +384,7 @@ public sealed class ShardHost : IShard
     /// </summary>
     private int WaitMs()
     {
-        if (_isStopping || _queue.Count > 0 || _network.HasDirty)
+        if (_isStopping || _queue.Count > 0 || _afterReceive.Count > 0 || _network.HasDirty)
         {
             return 0;
         }

@@ -85,6 +85,32 @@ public sealed class PostingTests
         await shard.Run(_ => { });
     }
 
+    /// <summary>The shard has no timer, so only the waiting work keeps it awake.</summary>
+    [Theory]
+    [MemberData(nameof(AllWorlds))]
+    public async Task Work_after_receive_follows_a_request_that_has_arrived_and_waits_for_none(bool portable)
+    {
+        await using var shard = new TestShard(portable);
+        var echo = await shard.Run(s => new EchoHost(s));
+        using var peer = new Peer(await shard.Listen(echo));
+        peer.Send([1]);
+        peer.Receive(1);
+
+        Assert.Equal(1, await CountAfterReceive(static () => { }));
+        Assert.Equal(2, await CountAfterReceive(() => peer.Send([2])));
+
+        async Task<int> CountAfterReceive(Action before)
+        {
+            var count = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+            await shard.Run(s =>
+            {
+                before();
+                s.PostAfterReceive(new Step(() => count.SetResult(echo.Sinks[0].Received)), 0);
+            });
+            return await Deadline.Of(count.Task);
+        }
+    }
+
     private static bool IsAscending(int[] values)
     {
         for (var i = 1; i < values.Length; i++)
@@ -152,6 +178,11 @@ public sealed class PostingTests
     private sealed class Perpetual(IShard shard) : IWork
     {
         public void Run(long token) => shard.Post(this, token + 1);
+    }
+
+    private sealed class Step(Action action) : IWork
+    {
+        public void Run(long token) => action();
     }
 
     private sealed class Ring(TaskCompletionSource rung) : IWork

@@ -82,6 +82,12 @@ public interface IShard
     void Post(IWork work, long token);
 
     /// <summary>
+    /// Like <see cref="Post"/>, but first lets the shard send its output and handle the requests that have
+    /// arrived. It never waits for a request. Work that is posted later may run earlier.
+    /// </summary>
+    internal void PostAfterReceive(IWork work, long token) => Post(work, token);
+
+    /// <summary>
     /// Runs <paramref name="work"/> once, at <paramref name="due"/> or as soon as possible afterwards. For
     /// per-request deadlines, use a <see cref="DeadlineQueue{T}"/> instead.
     /// </summary>

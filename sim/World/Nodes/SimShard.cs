@@ -142,6 +142,18 @@ public sealed class SimShard : IShard
         World.Push(due, new SimEvent(this, work, token, SimEventKind.Post));
     }
 
+    void IShard.PostAfterReceive(IWork work, long token)
+    {
+        if (!MayAct())
+        {
+            return;
+        }
+        var delayTicksMax = World.Options.PostDelayTicksMax;
+        var delayTicks = delayTicksMax > 0 ? _postDelay.Now.Between(0, delayTicksMax) : 0;
+        var due = new Instant(Instant.Max(World.Now, _lastPostDue).Ticks + delayTicks);
+        World.Push(due, new SimEvent(this, work, token, SimEventKind.Post));
+    }
+
     public TimerId SetTimer(Instant due, IWork work, long token)
     {
         if (!MayAct())

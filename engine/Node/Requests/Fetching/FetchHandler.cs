@@ -50,7 +50,11 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
     /// waits up to MaxWaitMs for more. While waiting it is registered with its partitions, and no async
     /// method is suspended.
     /// </summary>
-    internal sealed class FetchRun : IPartitionWatcher, IAbandonable
+    /// <remarks>
+    /// A follower's records are read only after the shard has received once more. The writes that have
+    /// arrived by then share this fetch, also those of a producer that has just got its acknowledgements.
+    /// </remarks>
+    internal sealed class FetchRun : IPartitionWatcher, IAbandonable, IWork
     {
         private const int EmptyResponseBytes = 45;    // the least that a fetch costs of its quota
 
@@ -97,14 +101,27 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         /// <summary>Null unless the fetch waits for records.</summary>
         internal FetchContext? Waiting => _isWaiting ? _context : null;
 
-        public void Start() => _ = ReadThenWait();
+        public void Start()
+        {
+            var isChecked = _reading.Report();
+            if (isChecked && _reading.HasRecordsForFollower())
+            {
+                _node.Shard.PostAfterReceive(this, 0);
+            }
+            else
+            {
+                _ = ReadThenWait(isChecked);
+            }
+        }
+
+        void IWork.Run(long token) => _ = _isWoken ? ReadThenRespond() : ReadThenWait();
 
         public void OnProgress(long addedBytes)
         {
             _bytes += addedBytes;
             if (_reading.IsReadCommitted ? HasStableRecords() : _bytes >= _minBytes)
             {
-                Wake();
+                Wake(isShared: _reading.IsReplica);
             }
         }
 
@@ -155,7 +172,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             (_bytes >= _minBytes || _context.Parts.Exists(static part => part.HasHiddenRecords))
             && _reading.HasMoved();
 
-        private void Wake()
+        private void Wake(bool isShared = false)
         {
             if (!_isWaiting || _isWoken)
             {
@@ -167,14 +184,22 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             }
             _isWoken = true;
             StopWaiting();
-            _ = ReadThenRespond();
+            if (isShared)
+            {
+                _node.Shard.PostAfterReceive(this, 0);
+            }
+            else
+            {
+                _ = ReadThenRespond();
+            }
         }
 
-        private async EngineTask ReadThenWait()
+        private async EngineTask ReadThenWait(bool isChecked = false)
         {
             do
             {
-                _bytes = await _reading.Run();
+                _bytes = await _reading.Run(isChecked);
+                isChecked = false;
             }
             while (!IsEnough() && _reading.HasMoved());
             if (IsEnough() || _exchange.IsAbandoned || HasRemovedPartition())
@@ -189,7 +214,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
 
         private async EngineTask ReadThenRespond()
         {
-            _bytes = await _reading.Run();
+            _bytes = await _reading.Run(isChecked: false);
             Respond();
         }
 

@@ -26,7 +26,6 @@ internal sealed class FetchReading(
     private const short FirstVersionOfFollowers = 11;    // consumers may fetch from followers (KIP-392)
 
     private readonly int _replica = Math.Max(request.ReplicaId, request.ReplicaState.ReplicaId);
-    private bool _hasReported;    // the follower's offsets were passed to the partitions
 
     /// <summary>True if a follower sent the fetch, false for a consumer.</summary>
     public bool IsReplica => _replica >= 0;
@@ -43,16 +42,46 @@ internal sealed class FetchReading(
     public bool HasOlderSegment { get; private set; }
 
     /// <summary>
+    /// Reports a follower's fetch offsets to the partitions whose logs do not diverge, which may advance
+    /// their high watermarks. Call it once, before the first read. Returns true for a follower, in which case
+    /// it has also called <see cref="Resolve"/> for every partition.
+    /// </summary>
+    public bool Report()
+    {
+        if (!IsReplica)
+        {
+            return false;
+        }
+        for (var i = 0; i < context.Parts.Count; i++)
+        {
+            var part = context.Parts[i];
+            Resolve(part);
+            if (part is { Error: ErrorCode.None, Diverging: null })
+            {
+                var (from, start) = (new Offset(part.Spec.FetchOffset), new Offset(part.Spec.LogStartOffset));
+                part.Partition!.OnFetched(_replica, request.ReplicaState.ReplicaEpoch, from, start);
+                part.Partition.OnCompacted(_replica, new Offset(part.Spec.CompactedEnd));
+            }
+        }
+        return true;
+    }
+
+    /// <summary>Whether the follower lacks written records. Valid after <see cref="Report"/>.</summary>
+    public bool HasRecordsForFollower() => context.Parts.Exists(static part =>
+        part is { Error: ErrorCode.None, Diverging: null, Partition.Log: var log }
+        && part.Spec.FetchOffset < log.WrittenEnd.Value);
+
+    /// <summary>
     /// Reads all partitions, and returns the bytes that count toward MinBytes. As in Kafka, a batch that fits
     /// only in part counts up to the size limit. Otherwise a fetch whose MinBytes equals its limit would wait
     /// for all of MaxWaitMs, because batches seldom end at the limit.
     /// </summary>
-    public async EngineTask<long> Run()
+    /// <param name="isChecked">True if <see cref="Report"/> has run in the same unit of work.</param>
+    public async EngineTask<long> Run(bool isChecked)
     {
         var bytes = 0L;
         var partialBytes = 0L;
         HasOlderSegment = false;
-        var isChecked = Report();
         for (var i = 0; i < context.Parts.Count; i++)
         {
             var part = context.Parts[i];
@@ -168,32 +197,6 @@ internal sealed class FetchReading(
         part.Release();
         part.Fail(ReadErrors.Of(log));
         return false;
-    }
-
-    /// <summary>
-    /// Reports a follower's fetch offsets to the partitions whose logs do not diverge, which may advance
-    /// their high watermarks. Does so once per request. Returns true if this call did so, in which case it
-    /// has also called <see cref="Resolve"/> for every partition.
-    /// </summary>
-    private bool Report()
-    {
-        if (!IsReplica || _hasReported)
-        {
-            return false;
-        }
-        _hasReported = true;
-        for (var i = 0; i < context.Parts.Count; i++)
-        {
-            var part = context.Parts[i];
-            Resolve(part);
-            if (part is { Error: ErrorCode.None, Diverging: null })
-            {
-                var (from, start) = (new Offset(part.Spec.FetchOffset), new Offset(part.Spec.LogStartOffset));
-                part.Partition!.OnFetched(_replica, request.ReplicaState.ReplicaEpoch, from, start);
-                part.Partition.OnCompacted(_replica, new Offset(part.Spec.CompactedEnd));
-            }
-        }
-        return true;
     }
 
     /// <summary>Looks up the local replica again, and sets the error or the diverging epoch.</summary>
