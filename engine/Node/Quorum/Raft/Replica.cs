@@ -145,10 +145,14 @@ internal sealed class Replica(
         Voters.TruncateFrom(end);
     }
 
+    /// <summary>
+    /// A snapshot without voters is of a static quorum. The voters in the replaced log were then never
+    /// committed.
+    /// </summary>
     public void OnSnapshotInstalled(SnapshotId snapshot, VoterSet? snapshotVoters)
     {
         Log.Replace(snapshot);
-        Voters = new VoterHistory(snapshotVoters ?? Voters.Latest);
+        Voters = new VoterHistory(snapshotVoters ?? Voters.Earliest);
         Commit(snapshot.End);
     }
 

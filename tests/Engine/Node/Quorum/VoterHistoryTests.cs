@@ -1,3 +1,4 @@
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Quorum;
 using Xunit;
@@ -32,6 +33,23 @@ public sealed class VoterHistoryTests
         Assert.True(history.MayHave(Key(2)));
         history.ForgetBelow(new Offset(8));
         Assert.False(history.MayHave(Key(2)));
+    }
+
+    [Fact]
+    public void A_snapshot_of_a_static_quorum_undoes_an_uncommitted_upgrade()
+    {
+        var configured =
+            VoterSet.Of(First.Voters.Select(static it => new Voter(new(it.Key.Node, Uuid.Zero))));
+        var history = new VoterHistory(configured);
+        history.Add(new Offset(7), First);
+        var log = new LogOutline([new(new LeaderEpoch(1), Offset.Zero)], default, new Offset(9), default);
+        var settings = new ReplicaSettings("cluster", Key(1), new RaftTimeouts());
+        var replica = new Replica(settings, ElectionState.Initial, log, history, new Prng(1));
+        log.BeginReplacement();
+
+        replica.OnSnapshotInstalled(new SnapshotId(new Offset(20), new LeaderEpoch(2)), snapshotVoters: null);
+
+        Assert.Same(configured, replica.Voters.Latest);
     }
 
     private static ReplicaKey Key(int id) => new(new NodeId(id), new Uuid(1, (ulong)id));

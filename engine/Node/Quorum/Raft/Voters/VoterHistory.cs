@@ -16,6 +16,9 @@ public sealed class VoterHistory
 
     public VoterSet Latest => _entries[^1].Voters;
 
+    /// <summary>The set that no truncation can remove.</summary>
+    internal VoterSet Earliest => _entries[0].Voters;
+
     /// <summary>
     /// The base offset of the batch with the latest set; None if that set is not from the log.
     /// </summary>
