@@ -37,6 +37,7 @@ internal static class OwnClients
         ProduceRequest { TopicData: [var only] } => only.TopicId == image.Topic(RegistryTopic)?.Id,
         FetchRequest { SessionId: 0, Topics: [var only] } => only.TopicId == image.Topic(RegistryTopic)?.Id,
         ListOffsetsRequest { Topics: [{ Name: RegistryTopic }] } => true,
+        ListGroupsRequest => true,    // the search for another registry
         _ => request is MetadataRequest { Topics: [{ Name: RegistryTopic }] },
     };
 }

@@ -178,6 +178,21 @@ public sealed class QuotaTests
         Assert.Equal(isThrottled, responses.Any(static it => it.ThrottleTimeMs > 0));
     }
 
+    [Theory]
+    [InlineData("testbed-registry-2", false)]
+    [InlineData("reader-2", true)]
+    public void A_registry_looks_for_another_registry_without_a_quota(string clientId, bool isThrottled)
+    {
+        Set(AnyUser, "request_percentage", 0.1);
+        var client = _node.Client(ProbeDoor.Broker);
+        client.ClientId = clientId;
+
+        var responses = Enumerable.Range(0, 20).Select(
+            _ => Bench.Ask<ListGroupsResponse>(client, new ListGroupsRequest(), 4));
+
+        Assert.Equal(isThrottled, responses.Any(static it => it.ThrottleTimeMs > 0));
+    }
+
     private (List<(long Offset, long End, int Bytes)> Results, long Ms) WriteAndRead()
     {
         var (results, began) = (new List<(long, long, int)>(), Bench.World.Now);
