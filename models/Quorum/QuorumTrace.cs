@@ -193,7 +193,7 @@ public sealed class QuorumTrace
     /// snapshot.
     /// </summary>
     public BrokenPromise? OnRestartedEmpty(NodeId id, Offset end) =>
-        (end > Node(id).Log.End ? OnSnapshotLoaded(id, end) : null) ?? OnRestarted(id, end);
+        (end > Node(id).Log.CommonEnd(Committed) ? OnSnapshotLoaded(id, end) : null) ?? OnRestarted(id, end);
 
     private List<TracedNode> VotersIn(QuorumModelLog log) =>
         _changes.FindLast(change => log.HasEndOf(change.Log)).Voters ?? _firstVoters;

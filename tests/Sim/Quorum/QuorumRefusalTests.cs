@@ -121,6 +121,23 @@ public sealed class QuorumRefusalTests
     }
 
     [Fact]
+    public void A_snapshot_may_have_replaced_a_longer_log_that_diverged() => Accept(
+        _trace.OnAppended(One, new Offset(2), First),
+        _trace.OnVoted(Two, Second, Two),
+        _trace.OnVoted(Three, Second, Two),
+        _trace.OnElected(Two, Second),
+        _trace.OnAppended(Two, new Offset(1), Second),
+        _trace.OnFlushed(Two, new Offset(2)),
+        _trace.OnAppended(Three, new Offset(0), First),
+        _trace.OnAppended(Three, new Offset(1), Second),
+        _trace.OnFlushed(Three, new Offset(2)),
+        _trace.OnCommitted(Two, new Offset(2)),
+        _trace.OnAppended(Two, new Offset(2), Second),
+        _trace.OnEpoch(One, Second),
+        _trace.OnRestartedEmpty(One, new Offset(2)),
+        _trace.OnAppended(One, new Offset(2), Second));
+
+    [Fact]
     public void An_observer_does_not_count()
     {
         Accept(
