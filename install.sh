@@ -32,18 +32,25 @@ unregister() {
     user_dotnet new uninstall Testbed.Templates || true
 } >/dev/null 2>&1
 
+# All projects share one compiler process, which has a name of its own. So this ends no other build's compiler.
+stop_compiler() (
+    [ -n "$compiler" ] && CDPATH='' cd -- "$sources" &&
+        roslyn=$(dotnet msbuild runner -nodeReuse:false -getProperty:RoslynTargetsPath) &&
+        dotnet exec "$roslyn/bincore/VBCSCompiler.dll" "-pipename:$compiler" -shutdown
+) >/dev/null 2>&1
+
 build() {
     echo "Building Testbed. This takes a few minutes."
+    compiler=testbed-install-$$
     (
         CDPATH='' cd -- "$sources"
         # A new warning of a later SDK must not stop an installation.
-        # No build server stays behind, unless the environment asks for the faster shared compiler.
         dotnet "$@" -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false -nodeReuse:false \
-            -p:UseRazorBuildServer=false -p:UseSharedCompilation="${UseSharedCompilation:-false}"
+            -p:UseRazorBuildServer=false -p:SharedCompilationId="$compiler"
     ) || fail "the build failed, see above. Nothing was installed."
 }
 
-from='' to='' uninstall=false packages=false
+from='' to='' compiler='' uninstall=false packages=false
 while [ $# -gt 0 ]; do
     case $1 in
         --from | --to)
@@ -92,7 +99,7 @@ to=$(CDPATH='' cd -- "$to" && pwd)
 
 work=$(mktemp -d)
 staged=$to/.testbed.$$
-trap 'rm -rf "$work" "$staged"' EXIT
+trap 'stop_compiler || true; rm -rf "$work" "$staged"' EXIT
 trap 'exit 130' HUP INT TERM
 
 if [ -n "$from" ]; then

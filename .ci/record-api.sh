@@ -15,7 +15,7 @@ mkdir -p artifacts
     for list in $lists; do printf '<Project Path="../%s" />\n' "$(dirname "$list")"/*.csproj; done
     echo '</Solution>'
 } >"$solution"
-if ! dotnet build "$solution" -c Release --no-incremental -tl:off -p:TreatWarningsAsErrors=false >"$log"; then
+if ! dotnet build "$solution" -c Release --no-incremental -tl:off -p:RunAnalyzers=true -p:TreatWarningsAsErrors=false >"$log"; then
     grep ': error ' "$log" >&2
     exit 1
 fi
