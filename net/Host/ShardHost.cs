@@ -344,7 +344,7 @@ public sealed class ShardHost : IShard
         return budget;
     }
 
-    /// <summary>Queues the work that has waited for the last poll, behind what that poll has caused.</summary>
+    /// <summary>Runs the work that has waited for the last poll, after what the poll caused.</summary>
     private void RunAfterReceive(int budget)
     {
         if (_receivedCount == 0)

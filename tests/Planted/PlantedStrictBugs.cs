@@ -139,7 +139,8 @@ internal static class PlantedStrictBugs
             new(
                 "engine/Node/Requests/Fetching/FetchReading.cs",
                 "return from <= partition.Log.EndOffset ?",
-                "return from <= partition.Log.EndOffset && (from.Value == 0 || from > partition.Log.StartOffset) ?"),
+                "return from <= partition.Log.EndOffset && "
+                    + "(from.Value == 0 || from > partition.Log.StartOffset) ?"),
         ]),
 
         // The quorum's leader serves its log to an observer of another cluster.

@@ -133,32 +133,6 @@ internal static class UndoneFixes
                 "false"),
         ]),
 
-        // A coordinator may not report a load whose log has just gone offline.
-        new("load-of-an-offline-log", ["T12"], [
-            new(
-                "sim/Oracles/Coordinators/CoordinatorTerm.cs",
-                "Count(\"offline\") > 0 ? null : false",
-                "false"),
-        ]),
-
-        // The oracle overlooks the empty classic group that replaces a streams group.
-        new("classic-group-in-generation-0", ["G6"], [
-            new("sim/Oracles/Groups/LiveGroup.cs", "{ Generation: 0, Recorded: null }", "{ Generation: 0 }"),
-        ]),
-
-        // A follower counts as stuck while it writes a large response into tiny segments.
-        new("follower-that-writes-a-large-fetch", ["V4"], [
-            new(
-                "sim/Strict/Causes/ClusterSettles.cs",
-                "lags at offset {log.WrittenEnd}",
-                "lags at offset {log.EndOffset}"),
-        ]),
-
-        // A moved log is compared with the log of a deleted topic, which a dead disk has kept.
-        new("move-beside-a-deleted-topic", ["S13"], [
-            new("sim/Formats/StoredLogLocation.cs", "&& own != others;", "&& own != others && false;"),
-        ]),
-
         // A fetch counts as overslept between the coordinator's response and the wake that follows it.
         new("share-fetch-ends-before-its-wake", ["share-response"], [
             new(
@@ -177,9 +151,9 @@ internal static class UndoneFixes
             new("sim/Strict/Causes/ErrorCauses.cs", "Unrest | ErrorCause.SmallIsr", "Unrest"),
         ]),
 
-        // An unregistered broker must be back before two of its usual heartbeats have passed.
-        new("unregistered-broker-with-usual-heartbeats", ["E1"], [
-            new("sim/Strict/Causes/Disturbances.cs", "UsualHeartbeatMs = 2_000;", "UsualHeartbeatMs = 0;"),
+        // A slow store does not explain a failed lookup if the topic has stopped being tiered meanwhile.
+        new("lookup-outlasts-its-tier", ["E1"], [
+            new("sim/Strict/Causes/StoreNeeds.cs", "call.BeganWithStore || ", ""),
         ]),
 
         // A write of share state may not time out, although its timeout is 200 ms.

@@ -309,6 +309,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher, ILogDirectoryListener
         await Moves.End(partition);
         await _removal.Remove(partition, reason);
         _markers.Forget(partition);
+        _node.Shard.Trace.Mark("node.replica-removed");
     }
 
     /// <summary>Restarts fetching after a replica has moved, so that records go to its new log.</summary>

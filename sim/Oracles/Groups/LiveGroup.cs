@@ -43,8 +43,7 @@ internal sealed record LiveGroup(
             .Select(one => copies.Of(OffsetRecords.Write(group.Id, one.Key, one.Value)))
             .OrderBy(static record => record.Name, StringComparer.Ordinal);
         var members = (group.Members as ClassicMembers)?.Group;
-        var isSettled = members is { State: ClassicState.Stable }
-            or ({ State: ClassicState.Empty } and not { Generation: 0, Recorded: null });
+        var isSettled = IsSettled(members);
         return new LiveGroup(
             [.. offsets],
             isSettled ? copies.Of(ClassicRecords.Describe(members!)) : null,
@@ -56,6 +55,10 @@ internal sealed record LiveGroup(
             Readers = members?.ProtocolType == Subscription.ProtocolType ? ReadersOf(members) : [],
         };
     }
+
+    /// <summary>Whether the log must describe the group. A group that is new has no record yet.</summary>
+    internal static bool IsSettled(ClassicGroup? group) => group is { State: ClassicState.Stable }
+        or ({ State: ClassicState.Empty } and not { Generation: 0, Recorded: null });
 
     private static List<(string Id, IReadOnlyList<string> Topics)> ReadersOf(ClassicGroup group) =>
     [

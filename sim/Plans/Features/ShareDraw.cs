@@ -18,6 +18,8 @@ internal static class ShareDraw
     private const int FirstClient = 470;
     private const int FirstFault = 8_600_000;
     private const int BatchRecordsMax = 12;    // small windows must drain the topic in time
+    private const string WriteTimeout = "share.coordinator.write.timeout.ms";
+    private const string UsualWriteTimeoutMs = "5000";
 
     public static ImmutableArray<RequiredMark> Marks { get; } =
     [
@@ -46,6 +48,9 @@ internal static class ShareDraw
             Faults = [.. plan.Faults.Concat(Faults(plan, random)).OrderBy(static it => it.AtMs)],
         };
     }
+
+    public static bool HasShortWriteTimeout(NodePlan node) =>
+        node.Settings.TryGetValue(WriteTimeout, out var ms) && ms != UsualWriteTimeoutMs;
 
     /// <summary>Draws a value for each config of a group.</summary>
     public static List<KeyValuePair<string, string>> Configs(Prng random)
@@ -101,9 +106,7 @@ internal static class ShareDraw
     [
         new("share.coordinator.state.topic.num.partitions", $"{random.Between(1, 3)}"),
         new("share.coordinator.snapshot.update.records.per.snapshot", $"{random.Below(12)}"),
-        new(
-            "share.coordinator.write.timeout.ms",
-            $"{(random.Chance(1, 2) ? 5_000 : 100 << random.Below(4))}"),
+        new(WriteTimeout, random.Chance(1, 2) ? UsualWriteTimeoutMs : $"{100 << random.Below(4)}"),
         new("group.share.min.record.lock.duration.ms", "1000"),
         new("group.share.record.lock.duration.ms", $"{random.Between(1_000, 3_000)}"),
         new("group.share.delivery.count.limit", $"{random.Between(2, 6)}"),

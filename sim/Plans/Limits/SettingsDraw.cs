@@ -22,7 +22,8 @@ internal static class SettingsDraw
     public static Plan AddExtremes(Plan plan, Prng random)
     {
         var ofBrokers = Some(SettingRanges.OfBrokers(plan.HasOnlyChurn), random);
-        if (plan.Clients.Any(static client => client is TransactionalPlan or GroupMemberPlan))
+        if (plan.Clients.Any(static client => client is TransactionalPlan or GroupMemberPlan)
+            || plan.Nodes.Any(ShareDraw.HasShortWriteTimeout))
         {
             // Each commit would wait for a follower's long poll, so these clients would not finish.
             ofBrokers.RemoveAll(static setting => setting.Name == FetchMinBytes);

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Models.Histories;
 using Testbed.Node.Controller;
 using Testbed.Node.Quorum;
@@ -53,6 +54,10 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances,
             }
         }
     }
+
+    /// <summary>A follower appends a whole response at once, so only its writes show progress.</summary>
+    internal static string? LagOf(PartitionLog own, PartitionLog leaders) =>
+        own.EndOffset < leaders.EndOffset ? $"lags at offset {own.WrittenEnd}" : null;
 
     private IEnumerable<(string State, long LimitMs)> PassingStates()
     {
@@ -178,7 +183,7 @@ internal sealed class ClusterSettles(Cluster cluster, Disturbances disturbances,
         }
         var isComplete = partition.Isr.Count == partition.Replicas.Count;
         return !partition.Isr.Contains(id) && MayBeThrottled(topic) ? null
-            : log.EndOffset < leader.Log.EndOffset ? $"lags at offset {log.WrittenEnd}"
+            : LagOf(log, leader.Log) is { } lag ? lag
             : !partition.Isr.Contains(id) ? "is outside the ISR"
             : !isComplete ? null
             : partition.IsReassigned ? "waits for the end of its reassignment"

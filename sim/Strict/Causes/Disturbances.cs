@@ -47,7 +47,7 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
     /// <summary>False if the plan's delays or timeouts explain anything that depends on time.</summary>
     public bool IsTimely { get; private set; } = PlanPace.HasUsualDelays(cluster.Plan);
 
-    /// <summary>When a partition was last created, deleted or changed, or a log was opened.</summary>
+    /// <summary>When a partition was last created, deleted or changed, or a log opened or removed.</summary>
     public Instant ChangedAt { get; private set; }
 
     /// <summary>
@@ -109,7 +109,11 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
 
     public void OnMark(NodeId node, string name)
     {
-        if (name == "connection-delayed"
+        if (name == "node.replica-removed")
+        {
+            ChangedAt = Now;    // on Windows, the replicas of a deleted topic go file by file
+        }
+        else if (name == "connection-delayed"
             && cluster.Machine(node.Value).Setting("max.connection.creation.rate") is not null)
         {
             Disturb(Now.PlusMs(ConnectionDelayMaxMs));

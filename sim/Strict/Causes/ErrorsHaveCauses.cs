@@ -105,6 +105,7 @@ internal sealed class ErrorsHaveCauses(
     private bool HasMetShortTimeout(ServedCall call) =>
         call.Api is (>= ApiKey.InitializeShareGroupState and <= ApiKey.ReadShareGroupStateSummary)
             or ApiKey.ShareAcknowledge or ApiKey.ShareFetch
+            or ApiKey.AlterShareGroupOffsets or ApiKey.DeleteShareGroupOffsets or ApiKey.DeleteGroups
         && call.Server.Setting("share.coordinator.write.timeout.ms", long.MaxValue)
             is < ResponsesArePrompt.ResponseMaxMs and var timeoutMs
         && cluster.World.Now.MsSince(call.BeganAt) >= timeoutMs * 9 / 10;

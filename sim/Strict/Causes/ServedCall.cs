@@ -13,6 +13,9 @@ internal sealed record ServedCall(
 {
     private readonly int _incarnation = Server.Node.Incarnation;
 
+    /// <summary>Whether the request needed the object store when it arrived.</summary>
+    public bool BeganWithStore { get; } = StoreNeeds.NeedsStore(Server, Request);
+
     public NodeId Node => Server.Node.Id;
 
     public ApiKey Api => Request.ApiKey;

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Node.Controller;
 using Testbed.Sim.Runs;
+using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
@@ -16,7 +17,10 @@ internal static class StoreNeeds
 
     public static bool MeetsTrouble(Cluster cluster, ServedCall call) =>
         cluster.Oracles.Tiers is not null && cluster.World.Store.WasTroubled(call.BeganAt)
-        && TopicsOf(call).Any(name => IsTiered(call, name));
+        && (call.BeganWithStore || NeedsStore(call.Server, call.Request));
+
+    public static bool NeedsStore(BrokerMachine server, IRequest request) =>
+        TopicsOf(request).Any(name => IsTiered(server, name));
 
     /// <summary>
     /// Whether the node has missed an object in a folder that the newest metadata has discarded. The janitor
@@ -33,7 +37,7 @@ internal static class StoreNeeds
         && node.Partitions.All.Any(static it => !it.IsLeader && it.Log.Settings.IsTiered
             && it.Log.StartOffset.Value > 0);
 
-    private static IEnumerable<string> TopicsOf(ServedCall call) => call.Request switch
+    private static IEnumerable<string> TopicsOf(IRequest sent) => sent switch
     {
         DeleteRecordsRequest request => request.Topics.Select(static topic => topic.Name),
         ListOffsetsRequest { ReplicaId: < 0 } request => request.Topics
@@ -43,6 +47,6 @@ internal static class StoreNeeds
         _ => [],
     };
 
-    private static bool IsTiered(ServedCall call, string topic) => call.Server.Running is { } node
+    private static bool IsTiered(BrokerMachine server, string topic) => server.Running is { } node
         && TieredTopics.IsEnabledIn(node.Metadata.Image.Configs(new(ConfigResourceType.Topic, topic)));
 }

@@ -30,16 +30,18 @@ internal sealed class ClusterBench
     /// <param name="heartbeatMs">broker.heartbeat.interval.ms.</param>
     /// <param name="settings">More of them, as name=value; they count more than those of the bench.</param>
     /// <param name="knobs">Null for the usual internal limits.</param>
+    /// <param name="disk">Null for the usual delays.</param>
     public ClusterBench(
         ulong seed,
         int count,
         string logDirs = "data",
         int heartbeatMs = 2_000,
         IReadOnlyList<string>? settings = null,
-        Knobs? knobs = null)
+        Knobs? knobs = null,
+        DiskOptions? disk = null)
     {
         (_logDirs, _heartbeatMs, _settings) = (logDirs, heartbeatMs, settings ?? []);
-        World = new World(new WorldOptions { Seed = seed, Knobs = knobs ?? Knobs.Usual });
+        World = new(new WorldOptions { Seed = seed, Knobs = knobs ?? Knobs.Usual, Disk = disk ?? new() });
         Ids = [.. Enumerable.Range(1, count).Select(static id => new NodeId(id))];
         var options = new NodeOptions { DiskNames = logDirs.Split(',') };
         foreach (var id in Ids)

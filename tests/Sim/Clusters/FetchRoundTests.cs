@@ -17,7 +17,9 @@ public sealed class FetchRoundTests
     [Fact]
     public void The_partitions_of_one_request_share_a_fetch_of_each_follower()
     {
-        var bench = new ClusterBench(seed: 3, count: 3);
+        // A real node completes small writes within the turn of its event loop.
+        var disk = new DiskOptions { WriteDelay = new(0, 0, 0, 0), TicksPerKiB = 0 };
+        var bench = new ClusterBench(seed: 3, count: 3, disk: disk);
         Assert.True(bench.Run(() => bench.Admin.CreateTopics([new(Topic, PartitionCount, 3)], 60_000)).IsOk);
         bench.World.RunForMs(5_000);
         var producer = new Producer(bench.Cluster, new ProducerOptions { LingerMs = 5 });

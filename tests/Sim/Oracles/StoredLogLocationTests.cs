@@ -1,3 +1,4 @@
+using System.Linq;
 using System.Text;
 using Testbed.Foundation;
 using Testbed.Sim;
@@ -49,6 +50,19 @@ public sealed class StoredLogLocationTests
         Write(disk: 0, Segment, "more records");
 
         Assert.Equal("one", Found);
+    }
+
+    [Theory]
+    [InlineData("new", true)]
+    [InlineData("old", false)]
+    public void A_move_is_compared_only_with_a_log_of_the_same_topic(string topicId, bool isOther)
+    {
+        Make(disk: 1, topicId);
+        var logs = _world.Node(Bench.Id).Disks
+            .Select(static disk => new StoredLogLocation(disk, disk.Tree.FindDirectory("t-0")!))
+            .ToList();
+
+        Assert.Equal(isOther, logs[0].IsOfOtherTopicThan(logs[1]));
     }
 
     private void Make(int disk, string topicId)

@@ -8,6 +8,22 @@ namespace Testbed.Tests.Sim;
 
 public sealed class PlanRecipeTests
 {
+    /// <summary>Each write of share state would time out during a follower's long poll.</summary>
+    [Fact]
+    public void No_plan_with_a_short_share_timeout_lets_followers_wait_for_bytes()
+    {
+        var features = PlanFeatures.All.Where(static it => it.Name is "share-groups" or "extreme-settings");
+        var recipe = new PlanRecipe { Features = [.. features] };
+        var plans = Enumerable.Range(1, 200).Select(seed => recipe.Draw((ulong)seed))
+            .Where(static plan => plan.Nodes.Any(ShareDraw.HasShortWriteTimeout))
+            .ToList();
+
+        Assert.NotEmpty(plans);
+        Assert.DoesNotContain(
+            plans.SelectMany(static plan => plan.Nodes),
+            static node => node.Settings.ContainsKey("replica.fetch.min.bytes"));
+    }
+
     [Fact]
     public void Default_plans_are_valid_and_have_every_feature() => Assert.Equal(
         PlanFeatures.All.Select(static feature => feature.Name).ToHashSet(),

@@ -35,10 +35,11 @@ public sealed class TierRaceTests
         Assert.NotEqual(0, repeatedCount);
     }
 
+    /// <summary>The replica outlives its folder while the node opens the logs of another topic.</summary>
     [Fact]
-    public void A_resting_fetch_session_learns_the_log_start_offset_when_tiers_are_switched_off()
+    public void A_resting_fetch_session_learns_that_the_remote_records_of_a_deleted_topic_are_gone()
     {
-        var bench = new TieredBench(5, "remote.log.delete.on.disable=true");
+        var bench = new TieredBench(count: 5);
         var (node, client) = (bench.Node, bench.Node.Connect());
         node.CreateTopic(client, "idle", partitions: 20);    // only the partitions of a large session rest
         var full = NodeBench.Fetch(TieredBench.Topic, 5, waitMs: 0);
@@ -55,11 +56,15 @@ public sealed class TierRaceTests
         var first = node.Ask<FetchResponse>(client, full, 12);
         Assert.Equal(0, first.Responses[0].Partitions[0].LogStartOffset);
         Assert.Empty(Continue(epoch: 1).Responses);
+        var (partition, admin) = (node.Node.Partitions.Find(TieredBench.Topic, 0)!, node.Connect());
 
-        var error = node.Alter(ConfigResourceType.Topic, TieredBench.Topic, "remote.storage.enable=false");
+        node.Connect().Send(NodeBench.Creation("large", partitions: 200), 7, correlationId: 1);
+        node.Until(() => node.Node.Metadata.Image.Topic("large") is not null);
+        admin.Send(NodeBench.Deletion(TieredBench.Topic), 6, correlationId: 1);
+        node.Until(() => node.Node.Metadata.Image.Topic(TieredBench.Topic) is null);
 
-        Assert.Equal(ErrorCode.None, error);
-        Assert.Equal(5, Assert.Single(Continue(epoch: 2).Responses).Partitions[0].LogStartOffset);
+        Assert.Single(Continue(epoch: 2).Responses);
+        Assert.False(partition.IsRemoved);
 
         FetchResponse Continue(int epoch) => node.Ask<FetchResponse>(
             client, new FetchRequest { SessionId = first.SessionId, SessionEpoch = epoch }, 12);
