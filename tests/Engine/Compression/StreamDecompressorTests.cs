@@ -29,6 +29,7 @@ public sealed class StreamDecompressorTests
 
     [Theory]
     [MemberData(nameof(AllCodecs.Packing), MemberType = typeof(AllCodecs))]
+    [Trait("Set", "Slow")]
     public void Damage_is_found_in_pieces_as_it_is_at_once(CompressionCodec codec)
     {
         var random = new Random(Seed);

@@ -21,6 +21,11 @@ public sealed class TestCommandTests
     }
 
     [Fact]
+    public void CI_also_runs_the_tests_that_the_README_leaves_out() => Assert.Contains(
+        " step dotnet test -c Release tests/Quick.slnf --filter Set=Slow ",
+        File.ReadAllText(Repository.Path(".ci/run")));
+
+    [Fact]
     public void Each_test_project_is_either_quick_or_slow()
     {
         var projects = TrackedFiles.All.Where(static path =>

@@ -26,7 +26,7 @@ public sealed class DeterminismTests
     /// <summary>
     /// Simulated seconds in which clients work; sweeps by hand take the lengths that seeds draw.
     /// </summary>
-    private const string Seconds = "3";
+    private const int Seconds = 3;
 
     /// <summary>How often one plan runs while the process is busy with other tests.</summary>
     private const int RunsAmongOthers = 20;
@@ -64,7 +64,7 @@ public sealed class DeterminismTests
 
     private static (ulong Hash, List<string> Lines) Trace(ulong seed)
     {
-        var run = new PlanRun(PlanDraw.OfSweep(seed));
+        var run = new PlanRun(new PlanRecipe { DurationMs = 1_000 * Seconds }.Draw(seed));
         var lines = new List<string>();
         run.World.Trace.ReadLines(lines.Add, TraceDetail.Events);
         new SimulationGuard(isAloneInProcess: false).Run(run.Run);
@@ -76,7 +76,7 @@ public sealed class DeterminismTests
     {
         var program = Path.Combine(
             AppContext.BaseDirectory, typeof(Program).Assembly.GetName().Name + ".dll");
-        string[] arguments = [program, "sim", "run", "--seeds", $"1..{seeds}", "--seconds", Seconds];
+        string[] arguments = [program, "sim", "run", "--seeds", $"1..{seeds}", "--seconds", $"{Seconds}"];
         var start = new ProcessStartInfo("dotnet", arguments);
         start.Environment["DOTNET_PROCESSOR_COUNT"] = processors;
         start.Environment["DOTNET_TieredCompilation"] = tiered;

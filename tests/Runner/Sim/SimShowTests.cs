@@ -16,15 +16,15 @@ public sealed class SimShowTests
     public async Task The_page_has_the_run_of_the_seed()
     {
         using var folder = new PageFolder();
-        var shown = await folder.Show("--seed 1");
-        var run = await Invocation.Run("sim run --seed 1 --json".Split(' '));
+        var shown = await folder.Show("--seed 1 --seconds 3");
+        var run = await Invocation.Run("sim run --seed 1 --seconds 3 --json".Split(' '));
         var verdict = JsonDocument.Parse(run.Text).RootElement;
 
         var data = shown.Data;
         Assert.Equal("1", data.GetProperty("seed").GetString());
         Assert.Equal(verdict.GetProperty("hash").GetString(), data.GetProperty("hash").GetString());
         Assert.Equal(JsonValueKind.Null, data.GetProperty("violation").ValueKind);
-        Assert.Equal("testbed sim run --seed 1", data.GetProperty("replay").GetString());
+        Assert.Equal("testbed sim run --seed 1 --seconds 3", data.GetProperty("replay").GetString());
         Assert.Matches(@"^every promise held\n/.*/run\.html  \d+\.\d MB, \d+ events\n$", shown.Run.Text);
     }
 

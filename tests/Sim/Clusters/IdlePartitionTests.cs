@@ -25,6 +25,7 @@ public sealed class IdlePartitionTests
         _bench.Node(_bench.Running).Metadata.Image.Topic(Idle.Topic)!.Partitions[Idle.Partition].Leader;
 
     [Fact]
+    [Trait("Set", "Slow")]
     public void A_replicated_write_costs_the_same_beside_4000_idle_partitions()
     {
         Create("busy", partitions: 1);

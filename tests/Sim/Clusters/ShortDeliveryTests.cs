@@ -12,6 +12,7 @@ public sealed class ShortDeliveryTests
     [InlineData(700)]
     [InlineData(1_000)]
     [InlineData(1_500)]
+    [Trait("Set", "Slow")]
     public void Goes_on_once_the_cluster_is_well_again(long deliveryMs)
     {
         var bench = new ClusterBench(seed: 1, count: 3);

@@ -13,6 +13,7 @@ public sealed class GroupWorldTests(ITestOutputHelper output)
     [Theory]
     [InlineData(3, 1, 1, false, 350_000)]
     [InlineData(2, 1, 2, true, 150_000)]
+    [Trait("Set", "Slow")]
     public void The_classic_protocol_keeps_every_promise(
         int generations, int commits, int uncommitted, bool sharesInstance, int statesMin)
     {

@@ -29,6 +29,7 @@ public sealed class CrashSweepTests(ITestOutputHelper output)
     [InlineData("AppendInTransaction:1 AppendInTransaction:2 EndTransaction:3 Flush:4 KeepPoint:5 "
         + "AppendInTransaction:6 EndTransaction:7 EndTransaction:8 Burst:9 Settle:10 "
         + "EndTransaction:11 Flush:12")]
+    [Trait("Set", "Slow")]
     public void What_must_survive_does_wherever_the_crashes_are(string steps)
     {
         var points = 0;

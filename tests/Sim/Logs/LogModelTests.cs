@@ -13,6 +13,7 @@ public sealed class LogModelTests(ITestOutputHelper output)
 
     /// <summary>LOG_SEQUENCES=100000 runs so many, LOG_SEED=7 begins with that one.</summary>
     [Fact]
+    [Trait("Set", "Slow")]
     public void The_log_and_its_model_agree_after_every_step_of_many_sequences()
     {
         var marks = new SortedDictionary<string, long>();

@@ -14,6 +14,7 @@ public sealed class QuorumMessageTests(ITestOutputHelper output)
     private static readonly QuorumRules Right = new();
 
     [Fact]
+    [Trait("Set", "Slow")]
     public void Every_promise_is_kept_with_messages()
     {
         var bounds = new QuorumBounds(Voters: 3, Epochs: 1, Entries: 1);

@@ -13,6 +13,7 @@ public sealed class QuorumMistakeTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait("Set", "Slow")]
     public void A_mistake_in_the_rules_is_found_and_the_judge_refuses_it(string name)
     {
         var mistake = QuorumMistake.All[name];

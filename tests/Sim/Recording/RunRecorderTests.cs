@@ -17,6 +17,7 @@ public sealed class RunRecorderTests
     private static readonly NodeId One = new(1);
 
     [Fact]
+    [Trait("Set", "Slow")]
     public void Recording_a_run_does_not_change_it()
     {
         for (ulong seed = 1; seed <= 3; seed++)

@@ -13,6 +13,7 @@ public sealed class ReplicationTraceTests(ITestOutputHelper output)
     [InlineData(3, 3, 1, 2000, 100)]
     [InlineData(1000, 1000, 1, 200, 1000)]
     [InlineData(1000, 1000, 2, 200, 1000)]
+    [Trait("Set", "Slow")]
     public void What_the_specification_does_is_accepted(
         int epochs, int records, int minInSync, int walks, int steps)
     {

@@ -13,6 +13,7 @@ public sealed class ReplicationWorldTests(ITestOutputHelper output)
     [Theory]
     [InlineData(2, 2, 2, 1, 2_000_000)]
     [InlineData(3, 1, 1, 0, 300_000)]
+    [Trait("Set", "Slow")]
     public void Every_promise_is_kept(int epochs, int records, int minInSync, int crashes, int statesMin)
     {
         var bounds = new ReplicationBounds(epochs, records, minInSync) { Crashes = crashes };

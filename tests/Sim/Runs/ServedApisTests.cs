@@ -28,6 +28,7 @@ public sealed class ServedApisTests(ITestOutputHelper output)
     ];
 
     [Fact]
+    [Trait("Set", "Slow")]
     public void Generated_plans_send_every_served_api()
     {
         var served = ApiTable.Rows.Select(static row => row.Api).Except(Hidden).ToList();

@@ -1,5 +1,6 @@
 using Testbed.Client;
 using Testbed.Tests.Shared;
+using Xunit;
 
 namespace Testbed.Tests.Engine.Client.Groups;
 
@@ -22,6 +23,7 @@ public sealed class GroupChurnTests
     public void A_group_that_the_broker_shares_out_becomes_whole(byte[] script) => Check(script, Newer);
 
     [SeededProperty(MaxTest = Rounds)]
+    [Trait("Set", "Slow")]
     public void A_group_on_its_way_to_the_other_protocol_becomes_whole(byte[] script) =>
         Check(script, GroupWorld.Cooperative, Newer);
 

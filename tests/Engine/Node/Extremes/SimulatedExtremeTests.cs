@@ -22,6 +22,7 @@ public sealed class SimulatedExtremeTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Set", "Slow")]
     public void No_well_formed_request_breaks_a_promise_or_the_next_start(int seed)
     {
         var random = new Random(seed);

@@ -54,6 +54,7 @@ public sealed class MutatedFrameTests(ITestOutputHelper output)
     /// still neither throw nor spin. Each node gets few frames, because they soon delete its topic.
     /// </remarks>
     [Fact]
+    [Trait("Set", "Slow")]
     public void No_request_of_a_super_user_crashes_the_node()
     {
         var tally = new FrameTally(usual: 20_000, output, static () => GC.GetTotalMemory(true));

@@ -22,6 +22,7 @@ public sealed class DiskFailureTests(ITestOutputHelper output)
     [InlineData(IoStatus.Failed, "Burst:1 Flush:4 TruncateFully:6 Append:8 Settle:9 AdvanceStart:10")]
     [InlineData(IoStatus.NoSpace, "Burst:1 Settle:2 Burst:3 Settle:4 Flush:5 KeepPoint:6 Burst:8 Flush:9")]
     [InlineData(IoStatus.NoSpace, "Burst:1 Burst:2 Flush:4 KeepPoint:5 TruncateTo:12 Burst:14 Settle:15")]
+    [Trait("Set", "Slow")]
     public void A_failure_takes_the_directory_offline_and_nothing_promised_is_lost(
         IoStatus status, string steps)
     {

@@ -19,6 +19,7 @@ public sealed class ControllerPropertyTests
     private static int Walks => LongTheoryAttribute.IsWanted ? 2000 : 600;
 
     [Fact]
+    [Trait("Set", "Slow")]
     public void Every_image_of_every_walk_keeps_the_promises()
     {
         var seen = new SortedSet<string>(StringComparer.Ordinal);

@@ -15,6 +15,7 @@ public sealed class PlantedRaftBugTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Usual))]
+    [Trait("Set", "Slow")]
     public void Random_schedules_find_the_bug(string name) => Find(name);
 
     [Fact]
