@@ -201,11 +201,11 @@ public sealed class PartitionLog
 
     /// <summary>Finds the first record below the bound with at least the given timestamp.</summary>
     public EngineTask<TimeSearchResult> FindByTimestamp(long timestampMs, Offset bound) =>
-        new TimestampSearch(_shard, _store, _loader).First(timestampMs, StartOffset, bound);
+        new TimestampSearch(_shard, _store, _loader, this).First(timestampMs, StartOffset, bound);
 
     /// <summary>Finds the first record with the largest timestamp below the bound.</summary>
     public EngineTask<TimeSearchResult> FindMaxTimestamp(Offset bound) =>
-        new TimestampSearch(_shard, _store, _loader).Latest(StartOffset, bound);
+        new TimestampSearch(_shard, _store, _loader, this).Latest(StartOffset, bound);
 
     /// <summary>
     /// Returns the aborted transactions that overlap [<paramref name="from"/>, <paramref name="end"/>), for a

@@ -6,7 +6,7 @@ namespace Testbed.Log;
 /// Finds records by timestamp. Locates the batch through the time index and the batch headers, then reads and
 /// decompresses that batch.
 /// </summary>
-internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoader loader)
+internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoader loader, PartitionLog log)
 {
     /// <summary>A log that has closed during the search has no segments, but may have the record.</summary>
     private TimeSearchResult NotFound => new(store.IsClosed ? IoStatus.Failed : IoStatus.Ok, null);
@@ -22,6 +22,10 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
             var hold = new SegmentPin(store.Cache, segment);
             var found = await FirstIn(segment, new Wanted(timestampMs, start, bound));
             hold.Release();
+            if (WasOvertaken(segment, found.Status))
+            {
+                return await First(timestampMs, Offset.Max(start, log.StartOffset), bound);
+            }
             if (found != TimeSearchResult.Nothing)
             {
                 return found;
@@ -64,6 +68,10 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
                 (status, foundMs) = await search.In(segment, start, bound);
             }
             hold.Release();
+            if (WasOvertaken(segment, status))
+            {
+                return await Latest(Offset.Max(start, log.StartOffset), bound);
+            }
             if (status != IoStatus.Ok)
             {
                 return new TimeSearchResult(status, null);
@@ -81,6 +89,10 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
         var found = await First(latestMs, Offset.Max(start, latestBase), bound);
         return found == TimeSearchResult.Nothing ? null : found;
     }
+
+    /// <summary>A pin keeps only open files, so a deletion can overtake the search of a segment.</summary>
+    private static bool WasOvertaken(Segment segment, IoStatus status) =>
+        status != IoStatus.Ok && segment.IsRetired;
 
     private async EngineTask<TimeSearchResult> FirstIn(Segment segment, Wanted wanted)
     {

@@ -62,6 +62,20 @@ public sealed class OverlapTests
             Assert.True(found.Record is not null || found.Status != IoStatus.Ok);
         });
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_search_by_time_that_a_deletion_overtakes_does_not_fail(bool isOfLatest) => AtEachRequest(
+        static () => Reopened(SmallSegments),
+        bench => isOfLatest ? bench.Log.FindMaxTimestamp(End - 1) : bench.Log.FindByTimestamp(0, End),
+        static (bench, search) =>
+        {
+            bench.Log.AdvanceStart(End - 1);
+            Assert.NotEqual(0, bench.Wait(bench.Log.DeleteOldSegments(End, bench.Shard.WallMs)));
+
+            Assert.Equal(IoStatus.Ok, bench.Wait(search).Status);
+        });
+
     [Fact]
     public void A_rebuilt_index_does_not_outlast_its_segment() => AtEachRequest(
         static () =>
