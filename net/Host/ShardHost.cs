@@ -22,8 +22,7 @@ namespace Testbed.Net;
 /// </remarks>
 public sealed class ShardHost : IShard
 {
-    private readonly Queue<WorkItem> _queue = new();    // used only by the shard thread
-    private readonly Queue<WorkItem> _afterReceive = new();
+    private readonly WorkQueue _queue = new();
     private readonly Inbox _inbox = new();
     private readonly EventHeap<WorkItem> _timers = new();
     private readonly Dictionary<string, Prng> _streams = new(StringComparer.Ordinal);
@@ -46,7 +45,6 @@ public sealed class ShardHost : IShard
     private bool _isNowRead;               // _now is valid for the current unit of work
     private Instant _now;
     private long _waitedTicks;
-    private int _receivedCount;            // the first items of _afterReceive, which have seen a poll
     private int _unitsBetweenSockets;      // what is left of this turn's budget
 
     /// <summary>Creates the shard without starting its thread or opening its log directories.</summary>
@@ -189,7 +187,7 @@ public sealed class ShardHost : IShard
     void IShard.PostAfterReceive(IWork work, long token)
     {
         Invariant.Assert(IsOnShard);
-        _afterReceive.Enqueue(new WorkItem(work, token));
+        _queue.EnqueueAfterReceive(new WorkItem(work, token));
     }
 
     MemoryBudget IShard.Memory => _memory;
@@ -306,12 +304,16 @@ public sealed class ShardHost : IShard
     /// <summary>Runs one iteration of the loop. A boot action that never returns may call it.</summary>
     internal void Turn()
     {
-        RunAfterReceive(RunQueue(NetLimits.UnitsPerTurn));
+        var budget = RunQueue(NetLimits.UnitsPerTurn);
+        if (_queue.TryReleaseReceived())
+        {
+            RunQueue(budget);
+        }
         _unitsBetweenSockets = NetLimits.UnitsBetweenSockets;
         FireTimers();
         _network.FlushDirty();
         StoreNumbers();
-        _receivedCount = _afterReceive.Count;
+        _queue.OnReceiving();
         var waitMs = WaitMs();
         var beganTicks = waitMs == 0 ? 0 : ReadWorkClock();
         var ready = _poller.Wait(waitMs);
@@ -344,20 +346,6 @@ public sealed class ShardHost : IShard
         return budget;
     }
 
-    /// <summary>Runs the work that has waited for the last poll, after what the poll caused.</summary>
-    private void RunAfterReceive(int budget)
-    {
-        if (_receivedCount == 0)
-        {
-            return;
-        }
-        for (; _receivedCount > 0; _receivedCount--)
-        {
-            _queue.Enqueue(_afterReceive.Dequeue());
-        }
-        RunQueue(budget);
-    }
-
     /// <summary>
     /// Fires the timers that are due. The loop is bounded, so that callbacks that set new timers cannot
     /// prolong the iteration indefinitely.
@@ -384,7 +372,7 @@ public sealed class ShardHost : IShard
     /// </summary>
     private int WaitMs()
     {
-        if (_isStopping || _queue.Count > 0 || _afterReceive.Count > 0 || _network.HasDirty)
+        if (_isStopping || !_queue.IsEmpty || _network.HasDirty)
         {
             return 0;
         }
@@ -405,13 +393,4 @@ public sealed class ShardHost : IShard
             disk.Stop();
         }
     }
-}
-
-/// <summary>A queued callback with the token to pass to it.</summary>
-internal readonly record struct WorkItem(IWork Work, long Token);
-
-/// <summary>Wraps a delegate as a unit of work, for callers outside the engine.</summary>
-internal sealed class ActionWork(Action action) : IWork
-{
-    public void Run(long token) => action();
 }

@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
+using Testbed.Net;
 using Testbed.Tests.Shared;
 using Xunit;
 
@@ -105,7 +106,7 @@ public sealed class PostingTests
             await shard.Run(s =>
             {
                 before();
-                s.PostAfterReceive(new Step(() => count.SetResult(echo.Sinks[0].Received)), 0);
+                s.PostAfterReceive(new ActionWork(() => count.SetResult(echo.Sinks[0].Received)), 0);
             });
             return await Deadline.Of(count.Task);
         }
@@ -178,11 +179,6 @@ public sealed class PostingTests
     private sealed class Perpetual(IShard shard) : IWork
     {
         public void Run(long token) => shard.Post(this, token + 1);
-    }
-
-    private sealed class Step(Action action) : IWork
-    {
-        public void Run(long token) => action();
     }
 
     private sealed class Ring(TaskCompletionSource rung) : IWork
