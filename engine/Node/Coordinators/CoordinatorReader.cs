@@ -59,6 +59,7 @@ internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoor
             problem = read.IsOk && read.Count == bytes.Length
                 ? Take(bytes, ref next)
                 : slice.Damage ?? $"its log cannot be read in {log.Disk.Name}";
+            shard.Trace.Mark("coordinator-log-read");
         }
         _unpacked.Release();
         return problem;

@@ -11,6 +11,7 @@ public sealed class ReplicaFetchers(NodeContext node)
 {
     private readonly SortedDictionary<int, ReplicaFetcher> _byLeader = [];
     private readonly List<ReplicaFetcher> _closed = [];    // may still be applying a response
+    private readonly Dictionary<(Uuid Topic, int Index), int> _leaders = [];    // of followed partitions
     private bool _isStopped;
 
     /// <summary>Moves a partition to the fetcher for its leader in the given epoch.</summary>
@@ -31,6 +32,7 @@ public sealed class ReplicaFetchers(NodeContext node)
             fetcher = new ReplicaFetcher(node, address);
             _byLeader.Add(leader.Value, fetcher);
         }
+        _leaders[KeyOf(partition)] = leader.Value;
         fetcher.Put(partition, epoch);
     }
 
@@ -63,7 +65,12 @@ public sealed class ReplicaFetchers(NodeContext node)
 
     private void StopFollowing(Partition partition, int but)
     {
-        foreach (var (leader, fetcher) in _byLeader.Where(one => one.Key != but).ToList())
+        if (!_leaders.TryGetValue(KeyOf(partition), out var leader) || leader == but)
+        {
+            return;
+        }
+        _leaders.Remove(KeyOf(partition));
+        if (_byLeader.TryGetValue(leader, out var fetcher))
         {
             fetcher.Remove(partition);
             if (fetcher.IsEmpty)
@@ -72,6 +79,8 @@ public sealed class ReplicaFetchers(NodeContext node)
             }
         }
     }
+
+    private static (Uuid, int) KeyOf(Partition partition) => (partition.TopicId, partition.Name.Partition);
 
     private NetworkAddress? AddressOf(NodeId broker) =>
         node.Image.Broker(broker)?.AddressAt(node.Settings.Security.InterBrokerName);

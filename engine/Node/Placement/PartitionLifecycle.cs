@@ -175,6 +175,11 @@ public sealed class PartitionLifecycle : IMetadataWatcher, ILogDirectoryListener
             {
                 await Delete(id, partitions);
             }
+            if (_changed.Count > 0 && _node.Shard.ShouldYield())
+            {
+                _node.Shard.Trace.Mark("node.topics-paused");
+                await _node.Shard.Yield();
+            }
         }
         _isBusy = false;
         _settled.WakeAll();

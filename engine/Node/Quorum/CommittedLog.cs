@@ -6,7 +6,8 @@ namespace Testbed.Node.Quorum;
 /// Delivers committed batches and leader changes to the metadata listener. This node's own leadership is
 /// reported only after the first batch of its epoch has been delivered.
 /// </summary>
-internal sealed class CommittedLog(QuorumLog log, IMetadataListener listener, PendingAppends appends)
+internal sealed class CommittedLog(
+    IShard shard, QuorumLog log, IMetadataListener listener, PendingAppends appends)
 {
     private Offset _end;                     // the high watermark
     private (LeaderEpoch Epoch, NodeId Leader) _told = (LeaderEpoch.None, NodeId.None);
@@ -86,6 +87,10 @@ internal sealed class CommittedLog(QuorumLog log, IMetadataListener listener, Pe
                     listener.OnFailed($"the metadata log has a record at {batch.Start} that cannot be read");
                     return;
                 }
+                if (shard.ShouldYield() && !await MayGoOnAfterPause())
+                {
+                    break;
+                }
                 Delivered = new SnapshotId(batch.End, batch.Epoch);
                 DeliveredBytes += batch.Bytes.Length;
                 listener.OnCommitted(batch.Epoch, batch.End, records);
@@ -94,6 +99,15 @@ internal sealed class CommittedLog(QuorumLog log, IMetadataListener listener, Pe
             TellOwnEpoch();
         }
         _isReading = false;
+    }
+
+    /// <summary>Lets other work run. Returns false if a snapshot has replaced the log meanwhile.</summary>
+    private async EngineTask<bool> MayGoOnAfterPause()
+    {
+        var before = Delivered;
+        shard.Trace.Mark("quorum.delivery-paused");
+        await shard.Yield();
+        return Delivered == before && !_isPaused;
     }
 
     private void TellOwnEpoch()

@@ -50,7 +50,7 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
         _log = log;
         _core = core;
         _appends = new PendingAppends(shard);
-        _committed = new CommittedLog(log, listener, _appends);
+        _committed = new CommittedLog(shard, log, listener, _appends);
         _snapshots = new SnapshotKeeper(shard, log, snapshots) { Retention = settings.Retention };
         _peers = new QuorumPeers(shard, settings, this);
         _effects = new EffectRunner(shard, log, _snapshots, core, _peers, _committed, Do);

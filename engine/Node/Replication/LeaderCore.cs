@@ -231,11 +231,16 @@ public sealed class LeaderCore
     /// </summary>
     private void TakeFollowers(Instant now)
     {
-        _followers =
-        [
-            .. Assignment.Replicas.Where(broker => broker != _self)
-                .Select(broker => Find(broker) ?? new FollowerProgress(broker)),
-        ];
+        var replicas = Assignment.Replicas;
+        var followers = new List<FollowerProgress>(replicas.Count);
+        for (var i = 0; i < replicas.Count; i++)
+        {
+            if (replicas[i] != _self)
+            {
+                followers.Add(Find(replicas[i]) ?? new FollowerProgress(replicas[i]));
+            }
+        }
+        _followers = followers;
         foreach (var follower in _followers)
         {
             follower.IsInIsr = Assignment.Isr.Contains(follower.Broker);

@@ -31,6 +31,7 @@ internal sealed class ClusterBench
     /// <param name="settings">More of them, as name=value; they count more than those of the bench.</param>
     /// <param name="knobs">Null for the usual internal limits.</param>
     /// <param name="disk">Null for the usual delays.</param>
+    /// <param name="network">Null for the usual delays.</param>
     public ClusterBench(
         ulong seed,
         int count,
@@ -38,10 +39,17 @@ internal sealed class ClusterBench
         int heartbeatMs = 2_000,
         IReadOnlyList<string>? settings = null,
         Knobs? knobs = null,
-        DiskOptions? disk = null)
+        DiskOptions? disk = null,
+        NetworkOptions? network = null)
     {
         (_logDirs, _heartbeatMs, _settings) = (logDirs, heartbeatMs, settings ?? []);
-        World = new(new WorldOptions { Seed = seed, Knobs = knobs ?? Knobs.Usual, Disk = disk ?? new() });
+        World = new(new WorldOptions
+        {
+            Seed = seed,
+            Knobs = knobs ?? Knobs.Usual,
+            Disk = disk ?? new(),
+            Network = network ?? new(),
+        });
         Ids = [.. Enumerable.Range(1, count).Select(static id => new NodeId(id))];
         var options = new NodeOptions { DiskNames = logDirs.Split(',') };
         foreach (var id in Ids)

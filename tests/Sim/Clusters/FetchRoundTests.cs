@@ -4,6 +4,7 @@ using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
 using Testbed.Sim;
+using Testbed.Wire.Messages;
 using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
@@ -40,6 +41,39 @@ public sealed class FetchRoundTests
             bench.Until(() => told.Results.Count == PartitionCount);
             Assert.All(told.Results, static result => Assert.True(result.IsStored));
         }
+    }
+
+    [Fact]
+    public void Fetches_that_arrive_together_both_return_the_high_watermark_that_they_cause()
+    {
+        var network = new NetworkOptions { Delay = new(MinTicks: 1_000), SplitsOutOf8 = 0 };
+        var bench = new ClusterBench(seed: 3, count: 3, network: network);
+        Assert.True(bench.Run(() => bench.Admin.CreateTopics([new(Topic, 3, 3)], 60_000)).IsOk);
+        bench.World.RunForMs(5_000);
+        var (leader, followers) = (bench.Controller, bench.Others);
+        var partition = bench.Node(leader).Partitions.All.Single(static it => it.IsLeader);
+        var clients = followers.Select(_ => bench.Connect(leader, 9092)).ToList();
+        bench.Separate(leader);
+        bench.SendAll(partition.Name, count: 1, isSafe: false);
+        bench.SendAll(partition.Name, count: 1, isSafe: false);
+        Assert.Equal(Offset.Zero, partition.HighWatermark);
+
+        foreach (var (client, follower) in clients.Zip(followers))
+        {
+            var second = new FetchRequestPartition
+            {
+                Partition = partition.Name.Partition, FetchOffset = 1, PartitionMaxBytes = 10_000,
+            };
+            var fetch = new FetchRequest
+            {
+                ReplicaId = follower.Value, Topics = [new() { Topic = Topic, Partitions = [second] }],
+            };
+            client.Send(fetch, version: 12, correlationId: 0);
+        }
+        bench.Until(() => clients.TrueForAll(static it => it.Answers.Count > 0));
+
+        var responses = clients.Select(static it => it.Read<FetchResponse>(0, version: 12));
+        Assert.Equal([1, 1], responses.Select(static it => it.Responses[0].Partitions[0].HighWatermark));
     }
 
     /// <summary>Collects the fetches that report this log end offset for some partition.</summary>

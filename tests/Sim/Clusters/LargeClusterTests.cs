@@ -21,6 +21,23 @@ public sealed class LargeClusterTests
         Assert.All(isrs.Distinct(), id => Assert.True(large.Image.Broker(new NodeId(id))!.IsActive));
     }
 
+    /// <summary>Three controllers and one broker apply each change.</summary>
+    [Fact]
+    public void A_failover_allocates_little_for_each_partition()
+    {
+        const int BytesPerPartitionMax = 8_000;
+        var cluster = new LargeCluster(brokerCount: 6);
+        cluster.CreateTopics(20, partitionsEach: 100);
+        cluster.KillBrokers(1);    // the first run of the code allocates more
+        var before = cluster.Image.AppliedEnd;
+
+        var bytes = Cost(() => cluster.KillBrokers(1));
+
+        var changeCount = cluster.Image.AppliedEnd - before;
+        Assert.InRange(changeCount, 900, 1_100);
+        Assert.InRange(bytes / changeCount, 1, BytesPerPartitionMax);
+    }
+
     [Fact]
     public void The_change_and_the_start_of_a_controller_grow_at_most_with_the_cluster()
     {

@@ -76,7 +76,8 @@ public static class BrokerStanding
     /// </summary>
     public static bool DeposesUnheard(
         MetadataImage image, BrokerSessions sessions, IReadOnlyCollection<NodeId> fenced) =>
-        image.PartitionsOn(fenced).Select(static it => it.Partition).Any(partition =>
+        image.Brokers.Any(it => !fenced.Contains(it.Id) && !sessions.HasHeard(it.Id))
+        && image.PartitionsOn(fenced).Select(static it => it.Partition).Any(partition =>
         {
             var staying = partition.Isr.Select(static id => new NodeId(id)).Except(fenced).ToList();
             return staying.Count < partition.Isr.Count

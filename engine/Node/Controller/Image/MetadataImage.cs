@@ -32,11 +32,17 @@ public sealed class MetadataImage
     private ImageIndex<ReplicaEntry> _replicas = new();
     private ImageIndex<NameEntry> _names = new();
 
+    // The topic whose partitions changed last. The two maps get this state only when another topic changes,
+    // so that the records of one topic share one update of the maps.
+    private TopicImage? _changed;
+
     private static ImmutableSortedDictionary<string, string> NoConfigs { get; } =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
     /// <summary>Topics in ordinal order of their names.</summary>
-    public IEnumerable<TopicImage> Topics => _topicsByName.Values;
+    public IEnumerable<TopicImage> Topics => _changed is { } changed
+        ? _topicsByName.Values.Select(it => it.Id == changed.Id ? changed : it)
+        : _topicsByName.Values;
 
     /// <summary>All registered brokers, including fenced ones, by ascending id.</summary>
     public IEnumerable<BrokerImage> Brokers => _brokers.Values;
@@ -81,9 +87,9 @@ public sealed class MetadataImage
         return copy;
     }
 
-    public TopicImage? Topic(string name) => _topicsByName.Find(name);
+    public TopicImage? Topic(string name) => _changed?.Name == name ? _changed : _topicsByName.Find(name);
 
-    public TopicImage? Topic(Uuid id) => _topicsById.Find(id);
+    public TopicImage? Topic(Uuid id) => _changed?.Id == id ? _changed : _topicsById.Find(id);
 
     public BrokerImage? Broker(NodeId id) => _brokers.Find(id.Value);
 
@@ -100,7 +106,7 @@ public sealed class MetadataImage
         var found = new List<(TopicImage Topic, PartitionImage)>();
         foreach (var (_, name, index) in brokers.Count > 1 ? new SortedSet<ReplicaEntry>(entries) : entries)
         {
-            var topic = found is [.., var last] && last.Topic.Name == name ? last.Topic : _topicsByName[name];
+            var topic = found is [.., var last] && last.Topic.Name == name ? last.Topic : Topic(name)!;
             found.Add((topic, topic.Partitions[index]));
         }
         return found;
@@ -146,7 +152,11 @@ public sealed class MetadataImage
         {
             Reassign(topic, partition.Index, before, partition.Replicas);
         }
-        Put(topic.With(partition));
+        if (_changed is not null && _changed.Id != topic.Id)
+        {
+            Put(_changed);
+        }
+        _changed = topic.With(partition);
     }
 
     internal void Remove(TopicImage topic)
@@ -154,6 +164,10 @@ public sealed class MetadataImage
         foreach (var partition in topic.Partitions)
         {
             Reassign(topic, partition.Index, partition.Replicas, after: []);
+        }
+        if (_changed?.Id == topic.Id)
+        {
+            _changed = null;
         }
         _names.Remove(NameEntry.Of(topic.Name));
         _topicsByName = _topicsByName.Remove(topic.Name);

@@ -118,5 +118,5 @@ public static class PartitionRecords
     private static sbyte Recovery(PartitionImage partition) => (sbyte)(partition.IsRecovering ? 1 : 0);
 
     private static List<T>? Changed<T>(IReadOnlyList<T> before, IReadOnlyList<T> after) =>
-        before.SequenceEqual(after) ? null : [.. after];
+        ReferenceEquals(before, after) || before.SequenceEqual(after) ? null : [.. after];
 }

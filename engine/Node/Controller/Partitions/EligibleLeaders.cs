@@ -18,14 +18,8 @@ public static class EligibleLeaders
         {
             return [];
         }
-        return
-        [
-            .. after.Replicas.Where(replica =>
-                (before.Isr.Contains(replica) || before.Elr.Contains(replica))
-                && !after.Isr.Contains(replica)
-                && !rules.Unreliable.Contains(replica)
-                && !MayBeRecreated(after, replica)),
-        ];
+        return after.Replicas.Matching(
+            (before, after, rules), static (it, id) => IsEligible(it.before, it.after, it.rules, id));
     }
 
     /// <summary>
@@ -36,6 +30,13 @@ public static class EligibleLeaders
         partition.IsLost(replica)
         && partition.Leader != NodeId.None
         && partition.Leader.Value != replica;
+
+    private static bool IsEligible(
+        PartitionImage before, PartitionImage after, PartitionRules rules, int replica) =>
+        (before.Isr.Contains(replica) || before.Elr.Contains(replica))
+        && !after.Isr.Contains(replica)
+        && !rules.Unreliable.Contains(replica)
+        && !MayBeRecreated(after, replica);
 
     /// <summary>Returns min.insync.replicas, capped at the number of replicas.</summary>
     private static int MinInSync(PartitionImage partition, PartitionRules rules) =>

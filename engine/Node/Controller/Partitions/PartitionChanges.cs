@@ -91,12 +91,12 @@ internal static class PartitionChanges
     {
         var settings = TopicRules.Of(draft.Image, draft.Settings, topic.Name);
         return new(
-            [.. partition.Replicas.Where(replica => IsAble(draft.Image, partition, replica))],
+            AbleAmong(partition.Replicas, draft.Image, partition),
             settings.MinInSyncReplicas,
             HasElr(draft.Image),
             settings.IsUncleanElectionEnabled ? ElectionKind.Unclean : ElectionKind.Clean)
         {
-            Unheard = [.. partition.Replicas.Where(id => !draft.Sessions.HasHeard(new NodeId(id)))],
+            Unheard = partition.Replicas.Matching(draft.Sessions, static (it, id) => !it.HasHeard(new(id))),
         };
     }
 
@@ -106,9 +106,11 @@ internal static class PartitionChanges
         if (NeedsSettling(draft, topic, partition, unreliable))
         {
             var rules = Rules(draft, topic, partition) with { Unreliable = unreliable };
-            var isr = partition.Isr.Where(rules.Able.Contains);
-            var housed = ReplicaHosts.WithDirectories(draft.Image, topic.Id, partition);
-            Make(draft, topic, housed with { Isr = [.. isr] }, rules);
+            var isr = partition.Isr.Matching(rules.Able, static (able, id) => able.Contains(id));
+            var housed = partition.Directories.Contains(DirectoryIds.Unassigned)
+                ? ReplicaHosts.WithDirectories(draft.Image, topic.Id, partition)
+                : partition;
+            Make(draft, topic, housed with { Isr = isr }, rules);
         }
     }
 
@@ -117,13 +119,19 @@ internal static class PartitionChanges
         partition.Leader == NodeId.None
         || partition.IsReassigned
         || partition.Directories.Contains(DirectoryIds.Unassigned)
-        || partition.Isr.Any(replica => !IsAble(draft.Image, partition, replica))
-        || (partition.Elr.Count > 0
-            && (partition.Elr.Any(unreliable.Contains)
-                || partition.Elr.Any(id => EligibleLeaders.MayBeRecreated(partition, id))
-                || !HasElr(draft.Image)
-                || partition.Isr.Count
-                    >= TopicRules.Of(draft.Image, draft.Settings, topic.Name).MinInSyncReplicas));
+        || AbleAmong(partition.Isr, draft.Image, partition).Count < partition.Isr.Count
+        || (partition.Elr.Count > 0 && HasOutdatedElr(draft, topic, partition, unreliable));
+
+    private static bool HasOutdatedElr(
+        MetadataDraft draft, TopicImage topic, PartitionImage partition, int[] unreliable) =>
+        partition.Elr.Any(unreliable.Contains)
+        || partition.Elr.Any(id => EligibleLeaders.MayBeRecreated(partition, id))
+        || !HasElr(draft.Image)
+        || partition.Isr.Count >= TopicRules.Of(draft.Image, draft.Settings, topic.Name).MinInSyncReplicas;
+
+    private static IReadOnlyList<int> AbleAmong(
+        IReadOnlyList<int> replicas, MetadataImage image, PartitionImage partition) =>
+        replicas.Matching((image, partition), static (it, id) => IsAble(it.image, it.partition, id));
 
     private static bool HasElr(MetadataImage image) =>
         image.FeatureLevel(Features.EligibleLeaderReplicas) > 0;

@@ -26,16 +26,14 @@ public static class PartitionTransition
             // The empty ELR must not let the last leader pass replicas that have all records.
             next = next with { LastKnownElr = [] };
         }
-        var choice = LeaderElection.Choose(next, rules with
-        {
-            Able = [.. rules.Able.Where(id => !rules.Unheard.Contains(id) || IsKept(before, next, id))],
-        });
+        var hasUnheard = next.Replicas.Matching(rules, IsAbleButUnheard).Count > 0;
+        var choice = LeaderElection.Choose(next, hasUnheard ? WithoutUnheard(rules, before, next) : rules);
         next = choice.Leader == NodeId.None
             ? WithoutLeader(before, next, rules)
             : LedBy(choice, next);
         next = next with { Elr = choice.IsClean ? EligibleLeaders.After(before, next, rules) : [] };
         // Also bump the leader epoch when replicas are removed, so that their fetches are fenced.
-        var isBegun = next.Leader != before.Leader || before.Replicas.Except(next.Replicas).Any();
+        var isBegun = next.Leader != before.Leader || before.Replicas.HasAnyOutside(next.Replicas);
         return isBegun ? next with { LeaderEpoch = new LeaderEpoch(before.LeaderEpoch.Value + 1) } : next;
     }
 
@@ -48,14 +46,23 @@ public static class PartitionTransition
         PartitionImage before, PartitionImage wanted, PartitionRules rules)
     {
         var completed = Reassignment.Complete(wanted);
-        if (completed.Isr.Except(rules.Unheard).Any())
+        if (completed.Isr.HasAnyOutside(rules.Unheard))
         {
             return completed;
         }
-        return wanted.Isr.Except(rules.Unheard).Any() || !before.Isr.Except(wanted.Isr).Any()
+        return wanted.Isr.HasAnyOutside(rules.Unheard) || !before.Isr.HasAnyOutside(wanted.Isr)
             ? wanted
             : wanted with { Isr = [] };
     }
+
+    private static bool IsAbleButUnheard(PartitionRules rules, int id) =>
+        rules.Able.Contains(id) && rules.Unheard.Contains(id);
+
+    private static PartitionRules WithoutUnheard(
+        PartitionRules rules, PartitionImage before, PartitionImage next) => rules with
+    {
+        Able = [.. rules.Able.Where(id => !rules.Unheard.Contains(id) || IsKept(before, next, id))],
+    };
 
     /// <summary>
     /// A leader that stays in the ISR keeps leading even before it contacts this controller.

@@ -36,8 +36,12 @@ public static class Reassignment
     /// <summary>Completes the reassignment if all targets are in sync; otherwise changes nothing.</summary>
     public static PartitionImage Complete(PartitionImage partition)
     {
+        if (!partition.IsReassigned)
+        {
+            return partition;
+        }
         List<int> targets = [.. partition.Replicas.Except(partition.RemovingReplicas)];
-        if (!partition.IsReassigned || targets.Except(partition.Isr).Any())
+        if (targets.Except(partition.Isr).Any())
         {
             return partition;
         }
