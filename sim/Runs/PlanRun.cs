@@ -21,7 +21,6 @@ public sealed class PlanRun : IPlanRun
     private readonly Plan _plan;
     private readonly OracleSet _oracles;
     private readonly Cluster _cluster;
-    private readonly ExpectedState _expected;
     private readonly ClientPrograms _programs;
     private readonly ExploringQueue? _queue;    // null unless the plan reorders events
     private Instant _until = Instant.Never;
@@ -77,12 +76,14 @@ public sealed class PlanRun : IPlanRun
         }
         _cluster = new Cluster(World, plan, _oracles);
         World.Trace.Strict = plan.IsStrict ? new StrictOracles(_cluster) : null;
-        _expected = new ExpectedState(World, plan, _oracles);
-        FirstOffsets.AddTo(World, plan, _expected);
-        _programs = new ClientPrograms(_cluster, _expected);
+        Expected = new ExpectedState(World, plan, _oracles);
+        FirstOffsets.AddTo(World, plan, Expected);
+        _programs = new ClientPrograms(_cluster, Expected);
         Faults = new FaultInjector(_cluster, plan.Faults, plan.DurationMs);
         (_cluster.Damaged, _cluster.LossExceeded) = (OnDamaged, RelaxChecks);
     }
+
+    internal ExpectedState Expected { get; }
 
     public World World { get; }
 
@@ -93,7 +94,7 @@ public sealed class PlanRun : IPlanRun
     };
 
     /// <summary>The number of records that were acknowledged and therefore checked.</summary>
-    public long AcknowledgedCount => _expected.AcknowledgedCount;
+    public long AcknowledgedCount => Expected.AcknowledgedCount;
 
     /// <summary>The newest metadata image of any node.</summary>
     public MetadataImage NewestMetadata => _oracles.NewestMetadata;
@@ -147,7 +148,7 @@ public sealed class PlanRun : IPlanRun
 
     private void RelaxChecks(SimDisk disk, DamageKind kind, string? path)
     {
-        _expected.IsDamaged = true;
+        Expected.IsDamaged = true;
         World.Damage.Add(disk, World.Now, kind, path);
     }
 
@@ -160,11 +161,11 @@ public sealed class PlanRun : IPlanRun
         World.Promises.Count(RunPromises.Responds, ExcuseForRecovery);
         var workers = IdsOf(static client => client is ProducerPlan or TunerPlan or TransactionalPlan);
         workers.AddRange(IdsOf(static client => client is RawRecordsPlan or RegistryUserPlan));
-        Converge(workers, _expected.Done.Contains, "a client did not finish its pending work", deadline);
+        Converge(workers, Expected.Done.Contains, "a client did not finish its pending work", deadline);
         var churners = IdsOf(static client => client is ChurnerPlan);
-        Converge(churners, _expected.Done.Contains, "a churner did not finish", deadline);
+        Converge(churners, Expected.Done.Contains, "a churner did not finish", deadline);
         var careless = IdsOf(static client => client is CarelessPlan);
-        Converge(careless, _expected.Done.Contains, "a coordinator did not serve a client", deadline);
+        Converge(careless, Expected.Done.Contains, "a coordinator did not serve a client", deadline);
         AwaitTransactions(deadline);
         AwaitShareGroups(deadline);
         var consumers = IdsOf(static one => one is ConsumerPlan or GroupMemberPlan or CommittedReaderPlan);
@@ -179,17 +180,17 @@ public sealed class PlanRun : IPlanRun
             readers.Add(id);
             World.AddNode(new NodeId(id), shard => _programs.StartReader(topic, shard));
         }
-        Converge(readers, _expected.Done.Contains, "a topic could not be read back", deadline);
+        Converge(readers, Expected.Done.Contains, "a topic could not be read back", deadline);
         AwaitReplicas(AwaitTiers(deadline));
         if (World.Violation is null && World.Now < _until)
         {
             _oracles.OnRest();
-            _expected.Judge();
+            Expected.Judge();
             NothingLeaks.Check(_cluster);
         }
     }
 
-    private bool MustRecover => _plan.Promises == PromiseScope.All && !_expected.IsDamaged;
+    private bool MustRecover => _plan.Promises == PromiseScope.All && !Expected.IsDamaged;
 
     private Excuse ExcuseForRecovery => Excuse.Damage.If(!MustRecover);
 
@@ -211,7 +212,7 @@ public sealed class PlanRun : IPlanRun
         }
     }
 
-    private BrokenPromise? Unfinished() => _expected.IsDamaged ? null : _oracles.TransactionsEnd.Unfinished();
+    private BrokenPromise? Unfinished() => Expected.IsDamaged ? null : _oracles.TransactionsEnd.Unfinished();
 
     private void AwaitShareGroups(Instant deadline)
     {
@@ -267,7 +268,7 @@ public sealed class PlanRun : IPlanRun
     }
 
     private bool IsCaughtUp(int client) =>
-        _expected.Consumers.TryGetValue(client, out var consumer) && consumer.HasCaughtUp;
+        Expected.Consumers.TryGetValue(client, out var consumer) && consumer.HasCaughtUp;
 
     /// <summary>
     /// Runs until all given clients meet the condition. Missing the deadline is a violation, unless the plan

@@ -21,7 +21,6 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
     private readonly World _world;
     private readonly Dictionary<string, NodeId> _hosts = [];
     private readonly List<ServedCall> _open = [];
-    private readonly Backlogs _backlogs;
     private readonly CheckedTime _time;
     private readonly LeadersTakeRecords _records;
     private readonly ConnectionsStayOpen _connections;
@@ -50,21 +49,21 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
             _hosts.Add(SimNode.HostOf(id), id);
         }
         Disturbances = new Disturbances(cluster);
-        _backlogs = new Backlogs(cluster);
-        _time = new CheckedTime(cluster, Disturbances, _backlogs);
+        Backlogs = new Backlogs(cluster);
+        _time = new CheckedTime(cluster, Disturbances, Backlogs);
         var disks = new DiskRefusals(cluster, Disturbances);
         _world.Trace.AddDiskWatcher(disks);
-        _errors = new ErrorsHaveCauses(cluster, Disturbances, _backlogs, disks);
+        _errors = new ErrorsHaveCauses(cluster, Disturbances, Backlogs, disks);
         _records = new LeadersTakeRecords(cluster, Disturbances);
-        _responses = new ResponsesArePrompt(cluster, Disturbances, _backlogs);
-        _changes = new ChangesHaveCauses(cluster, Disturbances, _backlogs);
-        _settles = new ClusterSettles(cluster, Disturbances, _backlogs);
+        _responses = new ResponsesArePrompt(cluster, Disturbances, Backlogs);
+        _changes = new ChangesHaveCauses(cluster, Disturbances, Backlogs);
+        _settles = new ClusterSettles(cluster, Disturbances, Backlogs);
         _leaders = new LeadersKeepTheIsr(cluster);
         _decisions = new ControllerDecisions(cluster, Disturbances);
         _images = new ImagesAreComplete(cluster);
-        _voters = new VotersAreAsked(cluster, Disturbances, _backlogs);
+        _voters = new VotersAreAsked(cluster, Disturbances, Backlogs);
         _throttles = new ThrottlesHold(cluster, Disturbances);
-        _failover = new FailoverIsFast(cluster, Disturbances, _backlogs, disks);
+        _failover = new FailoverIsFast(cluster, Disturbances, Backlogs, disks);
         _quorum = new QuorumKeepsTime(cluster, Disturbances, disks);
         _topics = new TopicsAreAsked(_world, Disturbances);
         _deletions = new DeletionsReachFollowers(cluster);
@@ -72,7 +71,7 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
         IOracle[] oracles =
         [
             _changes, Disturbances, _leaders, _decisions, _voters, _failover, _quorum, _deletions,
-            new RestartsStayClean(cluster, disks), new EmptyVotersAbstain(cluster), _backlogs,
+            new RestartsStayClean(cluster, disks), new EmptyVotersAbstain(cluster), Backlogs,
         ];
         foreach (var oracle in oracles)
         {
@@ -80,7 +79,7 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
         }
         _world.Trace.AddStepWatcher(this);
         _world.Network.Hindered = Disturbances.OnHindered;
-        _connections = new ConnectionsStayOpen(cluster, Disturbances, _backlogs, _open);
+        _connections = new ConnectionsStayOpen(cluster, Disturbances, Backlogs, _open);
         _world.Network.Closing = _connections.OnClosing;
         _world.Network.Closing += (_, connection, _) => _errors.OnClosing(connection);
     }
@@ -92,18 +91,27 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
     private bool IsOn => !_world.Damage.IsInMetadata;
 
     /// <summary>A damaged replica may never recover, which explains errors and delays elsewhere.</summary>
+    internal Backlogs Backlogs { get; }
+
     private bool IsIntact => !_world.Damage.IsAny;
 
     public Excuse ExcuseFor(NodeId client, Instant since) => Excuse.Damage.If(!IsIntact)
         .Or(Disturbances.ExcuseSince(since))
         .Or(Excuse.Fault.If(Disturbances.WasTroubled(client, since)))
-        .Or(Excuse.Backlog.If(_backlogs.LastAt.PlusMs(Disturbances.SettleMs) >= since));
+        .Or(ExcuseByBacklog(since));
+
+    public Excuse ExcuseByBacklog(Instant since) => Excuse.Backlog.If(
+        Backlogs.LastAt != default && Backlogs.LastAt.PlusMs(Disturbances.SettleMs) >= since);
 
     public void OnRequest(NodeId node, Exchange exchange, IRequest request)
     {
         if (IsOn && _hosts.TryGetValue(exchange.Remote.Host, out var sender))
         {
-            var call = new ServedCall(_cluster.Machine(node.Value), sender, exchange, request, _world.Now);
+            var call = new ServedCall(_cluster.Machine(node.Value), sender, exchange, request, _world.Now)
+            {
+                BeganWithStore = _cluster.Oracles.Tiers is not null
+                    && StoreNeeds.NeedsStore(_cluster.Machine(node.Value), request),
+            };
             (exchange.Writer.Errors ??= []).Clear();
             _world.Promises.Count(RequestsTakeTurns.PromiseId);
             RequestsTakeTurns.Check(_world, call, _open);

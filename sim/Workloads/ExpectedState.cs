@@ -122,8 +122,12 @@ public sealed class ExpectedState
         {
             return (IsReal ? null : _world.Trace.Strict?.ExcuseFor(client, knownAt)) ?? Excuse.Fault;
         }
-        return Excuse.Setting.If(_world.Trace.Strict?.IsTimely == false);
+        return Excuse.Setting.If(_world.Trace.Strict?.IsTimely == false)
+            .Or(Excuse.Backlog.If(HadBacklog(knownAt)));
     }
+
+    /// <summary>Whether a node has been behind with its writes. Only a strict plan knows that.</summary>
+    internal bool HadBacklog(Instant since) => _world.Trace.Strict?.ExcuseByBacklog(since) == Excuse.Backlog;
 
     /// <summary>
     /// Whether the topic always has just one replica, so that deleted records exist nowhere else.

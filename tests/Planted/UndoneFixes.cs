@@ -112,8 +112,8 @@ internal static class UndoneFixes
                 "broker.Require(Promise, live.WokenBy <= live.Members.NextDeadline, \"no timer\");"),
         ]),
 
-        // A change of the quorum may not time out, although the followers of the metadata log have a backlog.
-        new("quorum-change-behind-a-backlog", ["K15"], [
+        // No voter change or session may time out, although the followers of the metadata log have a backlog.
+        new("quorum-change-behind-a-backlog", ["K15", "E4"], [
             new("sim/Strict/Causes/Backlogs.cs", "_metadataLaggedAt = Now;", ""),
         ]),
 
@@ -125,12 +125,12 @@ internal static class UndoneFixes
                 ""),
         ]),
 
-        // A write may not wait, although min.insync.replicas has just been raised above its ISR.
-        new("min-isr-raised-behind-a-write", ["E3"], [
+        // The first search for a share coordinator may not fail, although its topic does not exist yet.
+        new("share-topic-still-missing", ["E1"], [
             new(
-                "sim/Strict/Causes/ResponsesArePrompt.cs",
-                "LeadersTakeRecords.WaitsForTheIsr(call)",
-                "false"),
+                "sim/Strict/Causes/ErrorsHaveCauses.cs",
+                "_ => ShareCoordinator.Topic,",
+                "_ => TransactionCoordinator.Topic,"),
         ]),
 
         // A fetch counts as overslept between the coordinator's response and the wake that follows it.
@@ -162,6 +162,17 @@ internal static class UndoneFixes
                 "sim/Strict/Causes/ErrorsHaveCauses.cs",
                 "HasMetShortTimeout(call), ErrorCause.ShortTimeout",
                 "HasMetShortTimeout(call), ErrorCause.None"),
+        ]),
+
+        // A coordinator may not load for longer than a fault's effects last, although it reads tiny pieces.
+        new("load-in-tiny-pieces", ["E1"], [
+            new("sim/Strict/Causes/ErrorsHaveCauses.cs", "IsLoading(call), ErrorCause.Loading", "false, 0"),
+        ]),
+
+        // The last write may not be slow, although a follower is still working through a backlog.
+        new("last-write-behind-a-backlog", ["V2"], [
+            new("sim/Workloads/ProducerProgram.cs", " && !_client.Expected.HadBacklog(sentAt)", ""),
+            new("sim/Workloads/WaitingReader.cs", "_client.Expected.HadBacklog(storedAt)", "false"),
         ]),
 
         // Restored files have no modification time, so retention deletes them at once.

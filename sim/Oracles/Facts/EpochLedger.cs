@@ -35,12 +35,16 @@ internal sealed class EpochLedger(string topicId)
         _checksums.TryGetValue((batch.Epoch.Value, batch.BaseOffset.Value), out var crc)
         && (crc == batch.Crc || IsCompacted);
 
+    /// <summary>Whether any node has appended another batch at this offset of the epoch.</summary>
+    public bool HasOther(in BatchAppended batch) =>
+        _checksums.ContainsKey((batch.Epoch.Value, batch.BaseOffset.Value)) && !Has(batch);
+
     public void OnAppended(in BatchAppended batch)
     {
-        if (!_starts.TryAdd(batch.Epoch.Value, batch.BaseOffset)
-            && IsCompacted && batch.BaseOffset > EndOf(batch.Epoch))
+        if (!_starts.TryAdd(batch.Epoch.Value, batch.BaseOffset) && batch.BaseOffset > EndOf(batch.Epoch))
         {
-            // A reset ledger is learning from a compacted copy. Other replicas may have batches in its gaps.
+            // A reset ledger learns from replicas that are compacted, or at different offsets. The batches in
+            // the gap may follow.
             _starts[batch.Epoch.Value] = batch.BaseOffset;
         }
         _ends[batch.Epoch.Value] = Offset.Max(EndOf(batch.Epoch), batch.EndOffset);

@@ -22,7 +22,7 @@ internal sealed class EpochNamesOneBatch : ILogPromise
 
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is BatchAppended batch
-        && batch.BaseOffset >= log.Epochs.StartOf(batch.Epoch)
+        && (batch.BaseOffset >= log.Epochs.StartOf(batch.Epoch) || log.Epochs.HasOther(batch))
         && batch.BaseOffset < log.Epochs.EndOf(batch.Epoch)
         && !log.Epochs.Has(batch)
             ? $"an offset was reused: epoch {batch.Epoch} assigned all offsets below "

@@ -17,6 +17,7 @@ namespace Testbed.Sim.Oracles;
 internal sealed class Backlogs(Cluster cluster) : IOracle
 {
     private const long WaitedMsMin = 250;
+    private const long WaitedBehindTwoMsMin = 1_000;    // a follower writes once for each of its slow fetches
     private const int WritesBeforeMin = 3;
     private const long SpreadEveryMs = 100;
 
@@ -75,7 +76,7 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
     {
         if (log.WriteTimes.Count == WritesBeforeMin)
         {
-            var thirdLastAt = log.WriteTimes.Dequeue();
+            var (thirdLastAt, secondLastAt) = (log.WriteTimes.Dequeue(), log.WriteTimes.Peek());
             if (HasWaited(LeaderOf(node, written.Partition) ?? log))
             {
                 Spread(node);
@@ -88,7 +89,8 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
             }
 
             bool HasWaited(WrittenLog source) => source.AppendedAt(log.End) is var since
-                && since < thirdLastAt && Now.MsSince(since) > WaitedMsMin;
+                && ((since < thirdLastAt && Now.MsSince(since) > WaitedMsMin)
+                    || (since < secondLastAt && Now.MsSince(since) > WaitedBehindTwoMsMin));
         }
         log.WriteTimes.Enqueue(Now);
         log.End = written.EndOffset;

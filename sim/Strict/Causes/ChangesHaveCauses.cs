@@ -22,6 +22,9 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
 {
     public const string PromiseId = "E4";
 
+    /// <summary>A heartbeat waits for the metadata log, so a lag can end a session this much later.</summary>
+    private const long LaggedHeartbeatMs = 1_000;
+
     private readonly Dictionary<TopicPartition, Instant> _changedAt = [];
     private readonly Samples _samples = new(cluster.World);
 
@@ -29,6 +32,11 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
+        if (happened is BrokerChanged { IsActive: false }
+            && backlogs.HasMetadataLaggedSince(time.PlusMs(-LaggedHeartbeatMs)))
+        {
+            disturbances.OnFencedByLag();
+        }
         var words = happened switch
         {
             QuorumRoleChanged change => $"the node becomes {change.Role} in quorum epoch {change.Epoch}",

@@ -47,8 +47,14 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
     /// <summary>False if the plan's delays or timeouts explain anything that depends on time.</summary>
     public bool IsTimely { get; private set; } = PlanPace.HasUsualDelays(cluster.Plan);
 
-    /// <summary>When a partition was last created, deleted or changed, or a log opened or removed.</summary>
+    /// <summary>When a partition was last created, deleted or changed, or a log was opened.</summary>
     public Instant ChangedAt { get; private set; }
+
+    /// <summary>When each node last removed a replica. On Windows, that goes file by file.</summary>
+    public Dictionary<NodeId, Instant> RemovedAt { get; } = [];
+
+    /// <summary>When a coordinator of each node last read a piece of its log.</summary>
+    public Dictionary<NodeId, Instant> LoadingAt { get; } = [];
 
     /// <summary>
     /// When a partition last changed its leader or replicas, or was deleted; 0 if none has.
@@ -107,11 +113,18 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
     /// <summary>Whether a log on the node has ever started above offset 0.</summary>
     public bool HasDeletedRecords(NodeId node) => _deleting.Contains(node);
 
+    /// <summary>Called when a lag of the metadata log has cost a live broker its session.</summary>
+    public void OnFencedByLag() => Disturb(Now);
+
     public void OnMark(NodeId node, string name)
     {
         if (name == "node.replica-removed")
         {
-            ChangedAt = Now;    // on Windows, the replicas of a deleted topic go file by file
+            RemovedAt[node] = Now;
+        }
+        else if (name == "coordinator-log-read")
+        {
+            LoadingAt[node] = Now;
         }
         else if (name == "connection-delayed"
             && cluster.Machine(node.Value).Setting("max.connection.creation.rate") is not null)

@@ -54,4 +54,7 @@ internal enum ErrorCause
 
     /// <summary>The node reads remote records of a topic whose deletion it has not seen yet.</summary>
     Discarded = 16384,
+
+    /// <summary>A coordinator is still reading its log, in pieces that a knob may make tiny.</summary>
+    Loading = 32768,
 }

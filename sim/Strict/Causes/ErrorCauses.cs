@@ -76,7 +76,8 @@ internal static class ErrorCauses
             or ErrorCode.TransactionCoordinatorFenced => Unrest,
         ErrorCode.CoordinatorNotAvailable => Unrest | ErrorCause.SmallIsr | ErrorCause.ShortTimeout,
         ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend or ErrorCode.RequestTimedOut
-            or ErrorCode.CoordinatorLoadInProgress => Unrest | ErrorCause.Backlog,
+            => Unrest | ErrorCause.Backlog,
+        ErrorCode.CoordinatorLoadInProgress => Unrest | ErrorCause.Backlog | ErrorCause.Loading,
         ErrorCode.InvalidReplicationFactor => ErrorCause.Fault,
         ErrorCode.KafkaStorageError => ErrorCause.DiskFault | ErrorCause.FullDisk,
         ErrorCode.CorruptMessage => ErrorCause.DiskFault,

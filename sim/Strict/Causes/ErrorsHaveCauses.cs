@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
@@ -21,6 +22,9 @@ internal sealed class ErrorsHaveCauses(
 
     /// <summary>A change reaches all brokers in this time, and a client acts on an error.</summary>
     private const long NoticeMs = 1_500;
+
+    /// <summary>A coordinator that loads reads the next piece of its log in this time.</summary>
+    private const long LoadStepMs = 250;
 
     // When a sender first got an error code since the last move. A fetch tells only of its own partitions.
     private readonly Dictionary<(NodeId From, NodeId To, ApiKey Api, string Subject), Instant> _toldAt = [];
@@ -96,6 +100,7 @@ internal sealed class ErrorsHaveCauses(
             | If(StoreNeeds.MeetsTrouble(cluster, call), ErrorCause.StoreFault)
             | If(StoreNeeds.IsBelowFollower(call), ErrorCause.Offloaded)
             | If(StoreNeeds.MissesDiscarded(cluster, call), ErrorCause.Discarded)
+            | If(IsLoading(call), ErrorCause.Loading)
             | If(HasLimit(call), ErrorCause.Limit);
 
         static ErrorCause If(bool isSo, ErrorCause cause) => isSo ? cause : ErrorCause.None;
@@ -103,12 +108,20 @@ internal sealed class ErrorsHaveCauses(
 
     /// <summary>The node's clock may run a little fast.</summary>
     private bool HasMetShortTimeout(ServedCall call) =>
-        call.Api is (>= ApiKey.InitializeShareGroupState and <= ApiKey.ReadShareGroupStateSummary)
-            or ApiKey.ShareAcknowledge or ApiKey.ShareFetch
-            or ApiKey.AlterShareGroupOffsets or ApiKey.DeleteShareGroupOffsets or ApiKey.DeleteGroups
+        WritesShareState(call)
         && call.Server.Setting("share.coordinator.write.timeout.ms", long.MaxValue)
             is < ResponsesArePrompt.ResponseMaxMs and var timeoutMs
         && cluster.World.Now.MsSince(call.BeganAt) >= timeoutMs * 9 / 10;
+
+    private bool IsLoading(ServedCall call) =>
+        disturbances.LoadingAt.TryGetValue(call.Node, out var at) && call.BeganAt.MsSince(at) <= LoadStepMs;
+
+    private static bool WritesShareState(ServedCall call) => call.Request is DeleteGroupsRequest deletion
+        ? deletion.GroupsNames.Exists(
+            static name => name.StartsWith(SharePlan.GroupPrefix, StringComparison.Ordinal))
+        : call.Api is (>= ApiKey.InitializeShareGroupState and <= ApiKey.ReadShareGroupStateSummary)
+            or ApiKey.ShareAcknowledge or ApiKey.ShareFetch
+            or ApiKey.AlterShareGroupOffsets or ApiKey.DeleteShareGroupOffsets;
 
     private bool MeetsFullDisk(ServedCall call) => call.Api is ApiKey.Produce or ApiKey.AlterReplicaLogDirs
         && call.Server.Node.Disks.Any(static disk => disk.Volume.WasCrowded)
@@ -137,7 +150,12 @@ internal sealed class ErrorsHaveCauses(
     {
         if (call.Request is FindCoordinatorRequest request)
         {
-            var topic = request.KeyType == 0 ? GroupCoordinator.Topic : TransactionCoordinator.Topic;
+            var topic = request.KeyType switch
+            {
+                0 => GroupCoordinator.Topic,
+                1 => TransactionCoordinator.Topic,
+                _ => ShareCoordinator.Topic,
+            };
             return cluster.Oracles.NewestMetadata.Topic(topic) is null;
         }
         return disturbances.IsAnyLogLocked;

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Node.Replication;
@@ -40,8 +41,10 @@ internal sealed class ResponsesArePrompt(Cluster cluster, Disturbances disturban
     }
 
     /// <summary>Returns what would explain a late response to the request.</summary>
-    private Excuse ExcuseFor(ServedCall call) => disturbances.ExcuseSince(call.BeganAt)
+    internal Excuse ExcuseFor(ServedCall call) => disturbances.ExcuseSince(call.BeganAt)
         .Or(Excuse.Change.If(Now.MsSince(disturbances.ChangedAt) <= ResponseMaxMs))
+        .Or(Excuse.Change.If(
+            Now.MsSince(disturbances.RemovedAt.GetValueOrDefault(call.Node)) <= ResponseMaxMs))
         .Or(Excuse.Change.If(LeadersTakeRecords.WaitsForTheIsr(call)))
         .Or(Excuse.Fault.If(StoreNeeds.MeetsTrouble(cluster, call)))
         .Or(backlogs.ExcuseFor(call, call.BeganAt));

@@ -14,7 +14,7 @@ internal sealed record ServedCall(
     private readonly int _incarnation = Server.Node.Incarnation;
 
     /// <summary>Whether the request needed the object store when it arrived.</summary>
-    public bool BeganWithStore { get; } = StoreNeeds.NeedsStore(Server, Request);
+    public bool BeganWithStore { get; init; }
 
     public NodeId Node => Server.Node.Id;
 

@@ -16,6 +16,9 @@ internal interface IStrictWatcher
     /// <summary>Returns what may have delayed a client's requests, from this time on.</summary>
     Excuse ExcuseFor(NodeId client, Instant since);
 
+    /// <summary>Whether any node has been behind with its writes, from this time on.</summary>
+    Excuse ExcuseByBacklog(Instant since);
+
     void OnRequest(NodeId node, Exchange exchange, IRequest request);
 
     void OnResponse(Exchange exchange, IResponse response);

@@ -64,7 +64,32 @@ public sealed class FalseAlarmTests
 
         disturbances.OnMark(new NodeId(SmallPlan.Broker), "node.replica-removed");
 
-        Assert.Equal(cluster.World.Now, disturbances.ChangedAt);
+        Assert.Equal(cluster.World.Now, Assert.Single(disturbances.RemovedAt).Value);
+        Assert.NotEqual(cluster.World.Now, disturbances.ChangedAt);
+    }
+
+    [Fact]
+    public void A_write_may_wait_once_its_partition_has_too_few_replicas_in_sync()
+    {
+        var plan = SmallPlan.With() with { DurationMs = 10_000 };
+        var topic = plan.Topics[0] with { Configs = SmallPlan.Configs(("min.insync.replicas", "2")) };
+        var run = new PlanRun(plan with { Topics = [topic] });
+        run.RunUntil(new Instant(0).PlusMs(5_000));
+        var (cluster, machine) = (run.Cluster, run.Cluster.Machine(SmallPlan.Broker));
+        var oracle = new ResponsesArePrompt(cluster, new Disturbances(cluster), new Backlogs(cluster));
+        var write = new ProduceRequest
+        {
+            Acks = -1, TopicData = [new() { Name = topic.Name, PartitionData = [new()] }],
+        };
+        var call = new ServedCall(machine, new NodeId(SmallPlan.Producer), null!, write, cluster.World.Now);
+
+        var replica = machine.Running!.Partitions.Find(topic.Name, 0)!;
+        var before = replica.Leading!.Assignment;
+        replica.Lead(before with { PartitionEpoch = before.PartitionEpoch + 1, Replicas = [1, 2] });
+
+        Assert.Equal(Excuse.Change, oracle.ExcuseFor(call));
+        write.Acks = 1;
+        Assert.Equal(Excuse.None, oracle.ExcuseFor(call));
     }
 
     [Fact]

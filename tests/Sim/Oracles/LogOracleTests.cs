@@ -98,6 +98,20 @@ public sealed class LogOracleTests
         AssertBroken("L4", Check(Batch(10, 11, epoch: 2, crc: 8)));
     }
 
+    /// <summary>After damage, the oracle has forgotten what the leader appended.</summary>
+    [Fact]
+    public void A_follower_may_append_what_another_has_had_on_its_disk()
+    {
+        var ahead = new NodeId(2);
+        Assert.Null(_oracle.Check(ahead, new LogOpened(Log, At(0), At(25), 0)));
+        Assert.Null(_oracle.Check(ahead, Batch(25, 30, epoch: 1)));
+
+        Assert.Null(Check(Batch(20, 25, epoch: 1)));
+
+        Assert.Null(Check(new LogTruncated(Log, At(0), At(20))));
+        AssertBroken("L4", Check(Batch(20, 25, epoch: 1, crc: 8)));
+    }
+
     [Fact]
     public void What_was_cut_off_stays_away()
     {
