@@ -90,9 +90,9 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
 
     private bool IsOn => !_world.Damage.IsInMetadata;
 
-    /// <summary>A damaged replica may never recover, which explains errors and delays elsewhere.</summary>
     internal Backlogs Backlogs { get; }
 
+    /// <summary>A damaged replica may never recover, which explains errors and delays elsewhere.</summary>
     private bool IsIntact => !_world.Damage.IsAny;
 
     public Excuse ExcuseFor(NodeId client, Instant since) => Excuse.Damage.If(!IsIntact)
