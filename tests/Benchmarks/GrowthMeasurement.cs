@@ -27,13 +27,14 @@ internal static class GrowthMeasurement
         var (cluster, partitions) = (new LargeCluster(brokerCount), brokerCount * PartitionsPerBroker);
         var title = $"{brokerCount} brokers, {partitions:N0} partitions";
         output.WriteLine($"{title,-36} processor   simulated   allocated   heap grows");
-        Step("create them", () => cluster.CreateTopics(partitions / partitionsPerTopic, partitionsPerTopic));
-        Step("fail over one broker", () => cluster.KillBrokers(1));
-        Step("fence ten brokers", () => cluster.KillBrokers(10));
-        Step("change the controller", cluster.KillController);
-        Step("start a controller", cluster.StartController);
-        Step("restart a broker", cluster.RestartBroker);
-        Step("create 10,000 topics", () => cluster.CreateTopics(10_000, partitionsEach: 1));
+        var topicCount = partitions / partitionsPerTopic;
+        Step("Create the topics", () => cluster.CreateTopics(topicCount, partitionsPerTopic));
+        Step("Fail over one broker", () => cluster.KillBrokers(1));
+        Step("Fence ten brokers", () => cluster.KillBrokers(10));
+        Step("Change the controller", cluster.KillController);
+        Step("Start a controller", cluster.StartController);
+        Step("Restart a broker", cluster.RestartBroker);
+        Step("Add 10,000 topics", () => cluster.CreateTopics(10_000, partitionsEach: 1));
         GC.KeepAlive(cluster);
 
         void Step(string name, Action step)

@@ -1,40 +1,45 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
-using Testbed.Runner.Verifying;
 
 namespace Testbed.Tests.Benchmarks;
 
-/// <summary>The figures of the simulator and the testing packages.</summary>
-/// <param name="column">Returns the receiver of a column's figures.</param>
-internal sealed class SimulatorFigures(Func<string, FigureSink> column)
+/// <summary>Measures the cost of sweeps and of large simulated clusters, and what sweeps find.</summary>
+internal sealed class SimulatorFigures(IReadOnlyList<Product> releases, FigureSheet sheet)
 {
-    private const int SeedCount = 100;
-
     private static readonly string[] Gaps =
         ["dotnet", "run", "-c", "Release", "--project", "tests/Gaps", "--"];
 
-    public async Task Sweep(NodeProgram program)
+    public async Task Sweep()
     {
-        var run = await MeasuredProgram.Run(
-            [.. program.Command, "sim", "sweep", "--seeds", $"1..{SeedCount}", "--jobs", "1"]);
-        var (report, seconds) = (column(program.Name), run.ProcessorSeconds);
-        report("Processor time for a default seed", $"{seconds / SeedCount:F2} s");
-        report("Simulated seconds a processor second", $"{run.Numbers(@"simulated=(\d+)")[0] / seconds:F0}");
+        foreach (var release in Turns.Of(releases, Turns.Few))
+        {
+            var run = await MeasuredProgram.Run(
+                [.. release.Program.Command, "sim", "sweep", "--seeds", "1..40", "--jobs", "2"]);
+            sheet.Add("Sweep of 40 seeds", release.Name, run.Seconds, "s");
+            sheet.Add("Processor time for that sweep", release.Name, run.ProcessorSeconds, "s");
+        }
     }
 
-    public async Task Packages()
+    public async Task Growth()
     {
-        var report = column("Testbed");
-        await MeasuredProgram.Run("dotnet", "build", "-c", "Release", "tests/Testing");
-        var billing = await Test("The_billing_example_passes");
-        report("Processor time for 100 runs of a service test", $"{billing.Numbers(@"used (\d+) s")[0]} s");
-        var clusters = await Test("Fifty_clusters");
-        var startsMs = clusters.Matches(@"broker\(s\): (\d+)").Select(static it => it[0]).ToList();
-        report("First start of a broker in a test's process", $"{startsMs[0]} ms");
-        report("Later start of one broker", $"{startsMs[2]} ms");
-        report("Later start of three brokers", $"{startsMs[4]} ms");
-        report("Start of 50 clusters at the same time", $"{clusters.Numbers(@"clusters: (\d+)")[0]} ms");
+        var run = await MeasuredProgram.Run(
+            "env", "DOTNET_TieredCompilation=0", "dotnet", typeof(Program).Assembly.Location,
+            "growth", "100", "25", "200");
+        var rows = run.Matches(@"^\d+ brokers, (.+ partitions)|^  (.+?) +(\S+) ms +\S+ ms +(\S+ MB)");
+        var column = "";
+        foreach (var row in rows)
+        {
+            if (row[0] != "")
+            {
+                column = row[0];
+            }
+            else
+            {
+                sheet.Set(row[1], column, $"{double.Parse(row[2]) / 1e3:F2} s, {row[3]}");
+            }
+        }
     }
 
     public async Task Coverage()
@@ -43,7 +48,7 @@ internal sealed class SimulatorFigures(Func<string, FigureSink> column)
         await Console.Error.WriteLineAsync(run.Text);
         foreach (var row in run.Matches(@"^(?!settings)([a-z ]+?) +\d+ +\d+ +([\d.]+ %)"))
         {
-            column("Branches")(row[0], row[1]);
+            sheet.Set(row[0], "Branches", row[1]);
         }
     }
 
@@ -56,12 +61,8 @@ internal sealed class SimulatorFigures(Func<string, FigureSink> column)
         {
             foreach (var (count, verdict) in row[1..].Zip(["Killed", "Survived", "Silent", "Unreached"]))
             {
-                column(verdict)(row[0], count);
+                sheet.Set(row[0], verdict, count);
             }
         }
     }
-
-    private static Task<MeasuredProgram> Test(string name) => MeasuredProgram.Run(
-        "dotnet", "test", "-c", "Release", "--no-build", "tests/Testing", "--filter", name,
-        "--logger", "console;verbosity=detailed");
 }

@@ -5,6 +5,7 @@ using System.Linq;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using System.Threading;
+using System.Threading.Tasks;
 using Testbed.Foundation;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -13,15 +14,13 @@ using Testbed.Wire.Records;
 namespace Testbed.Tests.Benchmarks;
 
 /// <summary>
-/// Measures how much single nodes serve to many connections, each of which has partitions of its own. The
-/// nodes take turns, and the client runs on the cores that the current node may use. The first round of each
-/// load only warms up.
+/// Measures how much single nodes serve to many connections, each of which has partitions of its own.
 /// </summary>
 [SupportedOSPlatform("linux")]
 internal sealed class ThroughputMeasurement(NetworkAddress address, Process node) : IDisposable
 {
     private const int Connections = 16;
-    private const int Rounds = 9;
+    private const int WarmingRounds = 2;
     private const int SettleMs = 400;
     private const int TurnMs = 700;
     private const int DeleteMs = 600;
@@ -37,11 +36,21 @@ internal sealed class ThroughputMeasurement(NetworkAddress address, Process node
     private readonly LoadConnection _admin = new(address);
     private readonly List<LoadConnection> _connections = [];
 
-    public static void Run(IReadOnlyList<(NetworkAddress Address, Process Process)> nodes)
+    /// <summary>Compares the products with the first one on a single shard.</summary>
+    public static Task Run(IReadOnlyList<Product> products, FigureSheet sheet)
     {
-        Compare(nodes, "produce 16 KiB", static it => it.Produce(16, inFlight: 5));
-        Compare(nodes, "produce 900 KiB", static it => it.Produce(900, inFlight: 2));
-        Compare(nodes, "fetch 1 MiB", static it => it.Fetch(KiB));
+        var single = products[0].With("num.network.shards=0") with
+        {
+            Program = products[0].Program with { Name = "Testbed with one shard" },
+        };
+        var all = products.Append(single).Select(static it => it.With("log.segment.delete.delay.ms=0"));
+        return MeasuredCluster.Of(all, 1, nodes =>
+        {
+            Compare(nodes, sheet, "Produce requests of 16 KiB", static it => it.Produce(16, inFlight: 5));
+            Compare(nodes, sheet, "Produce requests of 900 KiB", static it => it.Produce(900, inFlight: 2));
+            Compare(nodes, sheet, "Fetch requests of 1 MiB", static it => it.Fetch(KiB));
+            return Task.CompletedTask;
+        });
     }
 
     public void Dispose()
@@ -54,36 +63,17 @@ internal sealed class ThroughputMeasurement(NetworkAddress address, Process node
     }
 
     private static void Compare(
-        IReadOnlyList<(NetworkAddress Address, Process Process)> nodes,
-        string name,
-        Func<ThroughputMeasurement, Turn> load)
+        MeasuredCluster[] nodes, FigureSheet sheet, string name, Func<ThroughputMeasurement, Turn> load)
     {
-        List<Turn[]> rounds = [.. Enumerable.Range(0, Rounds + 1).Select(_ => nodes.Select(Take).ToArray())];
-        for (var i = 0; i < nodes.Count; i++)
+        foreach (var (index, node) in Turns.Of(nodes, WarmingRounds + Turns.Many).Index())
         {
-            var gains = Sorted(round => round[0].MBPerSecond / round[i].MBPerSecond);
-            Console.WriteLine(
-                $"{name}, port {nodes[i].Address.Port}: {Median(round => round[i].MBPerSecond):F0} MB/s, "
-                + $"{Median(round => round[i].EachUs):F1} us each, "
-                + $"{Median(round => round[i].Cores):F2} cores and "
-                + $"{Median(round => round[i].ClientCores):F2} for the client");
-            if (i > 0)
+            using var measurement = new ThroughputMeasurement(node.AddressOf(1), node.Nodes[0]);
+            var turn = load(measurement);
+            if (index >= WarmingRounds * nodes.Length)
             {
-                Console.WriteLine(
-                    $"  the first node has {gains[Rounds / 2]:F2} ({gains[0]:F2} to {gains[^1]:F2}) of this "
-                    + $"throughput, and {Median(round => round[0].EachUs / round[i].EachUs):F2} of its time");
+                sheet.Add(name, node.Name, turn.MBPerSecond, "MB/s");
+                sheet.Add($"{name}, processor time", node.Name, turn.EachUs, "µs");
             }
-        }
-
-        List<double> Sorted(Func<Turn[], double> figure) => [.. rounds.Skip(1).Select(figure).Order()];
-
-        double Median(Func<Turn[], double> figure) => Sorted(figure)[Rounds / 2];
-
-        Turn Take((NetworkAddress Address, Process Process) node)
-        {
-            Process.GetCurrentProcess().ProcessorAffinity = node.Process.ProcessorAffinity;
-            using var measurement = new ThroughputMeasurement(node.Address, node.Process);
-            return load(measurement);
         }
     }
 
@@ -168,14 +158,14 @@ internal sealed class ThroughputMeasurement(NetworkAddress address, Process node
     {
         LoadConnection.Run(_connections, SettleMs);
         var before = _connections.Sum(static it => it.ResponseCount);
-        var (used, own) = (node.TotalProcessorTime, Environment.CpuUsage.TotalTime);
+        var used = node.TotalProcessorTime;
         var watch = Stopwatch.StartNew();
         LoadConnection.Run(_connections, TurnMs);
         var took = watch.Elapsed;
-        (used, own) = (node.TotalProcessorTime - used, Environment.CpuUsage.TotalTime - own);
+        used = node.TotalProcessorTime - used;
         var count = _connections.Sum(static it => it.ResponseCount) - before;
         var mbPerSecond = count * kiB * KiB / took.TotalMicroseconds;
-        return new Turn(mbPerSecond, used.TotalMicroseconds / count, used / took, own / took);
+        return new Turn(mbPerSecond, used.TotalMicroseconds / count);
     }
 
     /// <summary>Each record has 1 KiB.</summary>
@@ -208,5 +198,5 @@ internal sealed class ThroughputMeasurement(NetworkAddress address, Process node
         return new FetchRequest { Topics = [new() { Topic = _topic, Partitions = [part] }] };
     }
 
-    private sealed record Turn(double MBPerSecond, double EachUs, double Cores, double ClientCores);
+    private sealed record Turn(double MBPerSecond, double EachUs);
 }

@@ -31,7 +31,7 @@ public sealed class ServiceBugTests(ITestOutputHelper output)
         { nameof(RareBugs.Two_transactions_for_one_order), ClusterFaults.All },
     };
 
-    /// <summary>Prints a figure of docs/figures.md.</summary>
+    /// <summary>Its duration is a figure of docs/figures.md.</summary>
     [LongTheory]
     [InlineData(100)]
     public void The_billing_example_passes(int runs)
@@ -41,7 +41,6 @@ public sealed class ServiceBugTests(ITestOutputHelper output)
             Settings = new() { MaxTest = runs },
         };
         Assert.StartsWith($"Ok, passed {runs} runs", scenario.Check());
-        output.WriteLine($"the process has used {Environment.CpuUsage.TotalTime.TotalSeconds:F0} s");
     }
 
     /// <summary>In some failed runs each fault prepares the next one, so that none can be removed.</summary>

@@ -5,19 +5,14 @@ using Testbed.Tests.Shared;
 
 namespace Testbed.Tests.Benchmarks;
 
-/// <summary>Receives one result. The name is the first cell of its row in the page of figures.</summary>
-internal delegate void FigureSink(string name, string value);
-
 /// <summary>Writes figures into the tables of docs/figures.md, and into equal rows of the README.</summary>
 internal static class FigurePages
 {
-    public static void Write(string row, string column, string value)
+    /// <summary>Returns false if the page lacks the cell.</summary>
+    public static bool TryWrite(string row, string column, string value)
     {
-        if (!TryWrite("docs/figures.md", row, column, value))
-        {
-            Console.Error.WriteLine($"docs/figures.md has no row '{row}' with a column '{column}'; add it.");
-        }
         _ = TryWrite("README.md", row, column, value);
+        return TryWrite("docs/figures.md", row, column, value);
     }
 
     private static bool TryWrite(string page, string row, string column, string value)
