@@ -120,7 +120,7 @@ internal sealed class FiguresCommand
         return _hasFailed ? 1 : 0;
     }
 
-    /// <summary>A part that fails reports nothing, and the other parts still run.</summary>
+    /// <summary>If a part fails, the other parts still run.</summary>
     private async Task Measure(string part)
     {
         await Console.Error.WriteLineAsync($"Measuring {part}.");

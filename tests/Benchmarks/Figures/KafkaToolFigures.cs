@@ -40,6 +40,7 @@ internal sealed class KafkaToolFigures(IReadOnlyList<Product> products, NodeProg
     /// <summary>Writes until the rate has stopped rising, and then small batches.</summary>
     private async Task Warm(MeasuredCluster cluster)
     {
+        await RequestLoads.Warm(cluster);
         var rates = new List<double>();
         while (rates is not [.., var before, var last] || last > 1.1 * before)
         {

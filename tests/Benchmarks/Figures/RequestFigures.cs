@@ -19,6 +19,7 @@ internal sealed class RequestFigures(IReadOnlyList<Product> products, FigureShee
         await Task.WhenAll(clusters.Select(RequestLoads.Prepare));
         var writes = clusters.Select(WritesOf).ToList();
         await Turns.Measure(sheet, [.. writes.SelectMany(static it => it)]);
+        sheet.Flush();
         foreach (var (cluster, plain) in clusters.Zip(writes))
         {
             await MeasuredCluster.Of([cluster.Product], 3, it => CompareBesideIdle(it[0], plain));
@@ -80,7 +81,8 @@ internal sealed class RequestFigures(IReadOnlyList<Product> products, FigureShee
         await Turns.Warm(sheet, crowded);
         foreach (var (with, without) in Turns.Of(crowded.Zip(plain), Turns.Many))
         {
-            sheet.Add(with.Row, cluster.Name, await with.MeasureUs() / await without.MeasureUs(), "times");
+            var ratio = await Turns.Take(sheet, with) / await Turns.Take(sheet, without);
+            sheet.Add(with.Row, cluster.Name, ratio, "times");
         }
     }
 }

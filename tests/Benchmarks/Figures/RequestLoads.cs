@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Runner;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Tests.Benchmarks;
@@ -21,6 +22,17 @@ internal sealed class RequestLoads(MeasuredCluster cluster, ClusterOptions optio
 
     public static Task Prepare(MeasuredCluster cluster) =>
         cluster.Create(new NewTopic(Topic, PartitionCount, (short)cluster.Nodes.Length));
+
+    /// <summary>Lets the nodes compile. A load with few and large requests would take much longer.</summary>
+    public static async Task Warm(MeasuredCluster cluster)
+    {
+        await Prepare(cluster);
+        var loads = new RequestLoads(cluster, cluster.Options);
+        if (!await WarmUp.Run(loads.Produce("", 1, WriterCount)) || !await WarmUp.Run(loads.Fetch("", 64)))
+        {
+            throw new CommandException($"The nodes of {cluster.Name} keep compiling. Use an idle machine.");
+        }
+    }
 
     /// <summary>Each writer has its own connections, and waits for each acknowledgement.</summary>
     public Load Produce(string name, int kiB, int writerCount = 1) => Load.Of(

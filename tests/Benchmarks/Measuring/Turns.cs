@@ -23,9 +23,20 @@ internal static class Turns
         await Warm(sheet, loads);
         foreach (var load in Of(loads, Many))
         {
-            sheet.Add(load.Row, load.Cluster.Name, await load.MeasureUs() / load.Unit.Us, load.Unit.Name);
+            sheet.Add(load.Row, load.Cluster.Name, await Take(sheet, load) / load.Unit.Us, load.Unit.Name);
             load.OnMeasured?.Invoke();
         }
+    }
+
+    /// <summary>Returns the processor time for each request or record of a warm load.</summary>
+    public static async Task<double> Take(FigureSheet sheet, Load load)
+    {
+        var (us, isCalm) = await WarmUp.CalmTurn(load);
+        if (!isCalm)
+        {
+            sheet.MarkCold(load.Row, load.Cluster.Name);
+        }
+        return us;
     }
 
     public static async Task Warm(FigureSheet sheet, IEnumerable<Load> loads)

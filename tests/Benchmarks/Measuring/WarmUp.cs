@@ -13,7 +13,8 @@ namespace Testbed.Tests.Benchmarks;
 internal static class WarmUp
 {
     private const int Window = 3;
-    private const int SecondsMax = 120;
+    private const int SecondsMax = 400;    // three brokers of Kafka compile for minutes on two cores
+    private const int TurnsMax = 30;
     private const double Tolerance = 0.05;
 
     /// <summary>Returns false if the time ended before the nodes were warm.</summary>
@@ -22,11 +23,8 @@ internal static class WarmUp
         var (costsUs, calmCount, watch) = (new List<double>(), 0, Stopwatch.StartNew());
         while (watch.Elapsed.TotalSeconds < SecondsMax)
         {
-            var (beforeUs, compilersUs) = (load.Cluster.ProcessorUs, ReadCompilers(load.Cluster.Nodes));
-            costsUs.Add(await load.MeasureUs());
-            var compiledUs = ReadCompilers(load.Cluster.Nodes)
-                .Sum(it => it.Value - compilersUs.GetValueOrDefault(it.Key));
-            var isCalm = compiledUs < 2 * Tolerance * (load.Cluster.ProcessorUs - beforeUs);
+            var (us, isCalm) = await Turn(load);
+            costsUs.Add(us);
             calmCount = isCalm ? calmCount + 1 : 0;
             if (calmCount > Window && IsLevel(costsUs))
             {
@@ -34,6 +32,26 @@ internal static class WarmUp
             }
         }
         return false;
+    }
+
+    /// <summary>Repeats a turn in which the nodes compile, as they may again after another load.</summary>
+    public static async Task<(double Us, bool IsCalm)> CalmTurn(Load load)
+    {
+        var turn = await Turn(load);
+        for (var count = 1; count < TurnsMax && !turn.IsCalm; count++)
+        {
+            turn = await Turn(load);
+        }
+        return turn;
+    }
+
+    private static async Task<(double Us, bool IsCalm)> Turn(Load load)
+    {
+        var (beforeUs, compilersUs) = (load.Cluster.ProcessorUs, ReadCompilers(load.Cluster.Nodes));
+        var us = await load.MeasureUs();
+        var compiledUs = ReadCompilers(load.Cluster.Nodes)
+            .Sum(it => it.Value - compilersUs.GetValueOrDefault(it.Key));
+        return (us, compiledUs < 2 * Tolerance * (load.Cluster.ProcessorUs - beforeUs));
     }
 
     private static bool IsLevel(List<double> costs) => FigureSheet.Median(costs.TakeLast(Window))

@@ -44,12 +44,15 @@ internal sealed class ThroughputMeasurement(NetworkAddress address, Process node
             Program = products[0].Program with { Name = "Testbed with one shard" },
         };
         var all = products.Append(single).Select(static it => it.With("log.segment.delete.delay.ms=0"));
-        return MeasuredCluster.Of(all, 1, nodes =>
+        return MeasuredCluster.Of(all, 1, async nodes =>
         {
+            foreach (var node in nodes)
+            {
+                await RequestLoads.Warm(node);
+            }
             Compare(nodes, sheet, "Produce requests of 16 KiB", static it => it.Produce(16, inFlight: 5));
             Compare(nodes, sheet, "Produce requests of 900 KiB", static it => it.Produce(900, inFlight: 2));
             Compare(nodes, sheet, "Fetch requests of 1 MiB", static it => it.Fetch(KiB));
-            return Task.CompletedTask;
         });
     }
 
