@@ -172,6 +172,10 @@ internal static class UndoneFixes
         // The last write may not be slow, although a follower is still working through a backlog.
         new("last-write-behind-a-backlog", ["V2"], [
             new("sim/Workloads/ProducerProgram.cs", " && !_client.Expected.HadBacklog(sentAt)", ""),
+        ]),
+
+        // The last record must reach a waiting reader at once, although a backlog delays its commit.
+        new("last-read-behind-a-backlog", ["V2"], [
             new("sim/Workloads/WaitingReader.cs", "_client.Expected.HadBacklog(storedAt)", "false"),
         ]),
 

@@ -5,13 +5,14 @@ using Testbed.Log;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Records the batches that were appended in each leader epoch of a partition, on any node.
+/// Records the batches that were appended in each leader epoch of a partition, on any node. A ledger that was
+/// reset after data loss learns from replicas that are compacted, or at different offsets. It then has gaps,
+/// whose batches other replicas may still append.
 /// </summary>
 /// <param name="topicId">The topic id, which changes if the topic is deleted and recreated.</param>
 internal sealed class EpochLedger(string topicId)
 {
-    private readonly Dictionary<int, Offset> _starts = [];
-    private readonly Dictionary<int, Offset> _ends = [];
+    private readonly List<(int Epoch, Offset Start, Offset End)> _ranges = [];
     private readonly Dictionary<(int Epoch, long BaseOffset), uint> _checksums = [];
 
     public string TopicId => topicId;
@@ -21,33 +22,37 @@ internal sealed class EpochLedger(string topicId)
     /// </summary>
     public bool IsCompacted { get; set; }
 
-    /// <summary>Returns the end offset of the epoch, or zero if it has no batches.</summary>
-    public Offset EndOf(LeaderEpoch epoch) => _ends.GetValueOrDefault(epoch.Value);
-
-    /// <summary>
-    /// Returns the epoch's first offset in this ledger. A ledger that was reset after data loss lacks earlier
-    /// batches, which followers may still replicate.
-    /// </summary>
-    public Offset StartOf(LeaderEpoch epoch) => _starts.GetValueOrDefault(epoch.Value);
-
     /// <summary>Whether any node has appended this batch before.</summary>
     public bool Has(in BatchAppended batch) =>
         _checksums.TryGetValue((batch.Epoch.Value, batch.BaseOffset.Value), out var crc)
         && (crc == batch.Crc || IsCompacted);
 
-    /// <summary>Whether any node has appended another batch at this offset of the epoch.</summary>
-    public bool HasOther(in BatchAppended batch) =>
-        _checksums.ContainsKey((batch.Epoch.Value, batch.BaseOffset.Value)) && !Has(batch);
+    /// <summary>Whether any node has appended a batch of the epoch that contains the offset.</summary>
+    public bool HasAssigned(LeaderEpoch epoch, Offset offset)
+    {
+        foreach (var range in _ranges)
+        {
+            if (range.Epoch == epoch.Value && range.Start <= offset && offset < range.End)
+            {
+                return true;
+            }
+        }
+        return false;
+    }
 
     public void OnAppended(in BatchAppended batch)
     {
-        if (!_starts.TryAdd(batch.Epoch.Value, batch.BaseOffset) && batch.BaseOffset > EndOf(batch.Epoch))
+        if (!_checksums.TryAdd((batch.Epoch.Value, batch.BaseOffset.Value), batch.Crc))
         {
-            // A reset ledger learns from replicas that are compacted, or at different offsets. The batches in
-            // the gap may follow.
-            _starts[batch.Epoch.Value] = batch.BaseOffset;
+            return;
         }
-        _ends[batch.Epoch.Value] = Offset.Max(EndOf(batch.Epoch), batch.EndOffset);
-        _checksums.TryAdd((batch.Epoch.Value, batch.BaseOffset.Value), batch.Crc);
+        if (_ranges is [.., var last] && last.Epoch == batch.Epoch.Value && last.End == batch.BaseOffset)
+        {
+            _ranges[^1] = last with { End = batch.EndOffset };
+        }
+        else
+        {
+            _ranges.Add((batch.Epoch.Value, batch.BaseOffset, batch.EndOffset));
+        }
     }
 }

@@ -22,10 +22,8 @@ internal sealed class EpochNamesOneBatch : ILogPromise
 
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is BatchAppended batch
-        && (batch.BaseOffset >= log.Epochs.StartOf(batch.Epoch) || log.Epochs.HasOther(batch))
-        && batch.BaseOffset < log.Epochs.EndOf(batch.Epoch)
         && !log.Epochs.Has(batch)
-            ? $"an offset was reused: epoch {batch.Epoch} assigned all offsets below "
-                + $"{log.Epochs.EndOf(batch.Epoch)}, and {batch.BaseOffset} again"
+        && log.Epochs.HasAssigned(batch.Epoch, batch.BaseOffset)
+            ? $"an offset was reused: epoch {batch.Epoch} assigned {batch.BaseOffset} to two batches"
             : null;
 }

@@ -40,8 +40,7 @@ internal sealed class LeadersTakeRecords(Cluster cluster, Disturbances disturban
         ? produce.Acks == -1 && produce.TopicData.Any(topic =>
             topic.PartitionData.Any(part => LeadOf(call, topic, part.Index) is { HasEnoughInSync: false }))
         : call.Server.Running?.Partitions.All.Any(it => TopicNames.IsInternal(it.Name.Topic)
-            && LeadOf(call, it) is { HasEnoughInSync: false, Assignment: var known }
-            && known.Isr.Count < known.Replicas.Count) == true;
+            && LeadOf(call, it) is { HasEnoughInSync: false }) == true;
 
     public void OnResponse(ServedCall call, IResponse response)
     {
@@ -79,7 +78,8 @@ internal sealed class LeadersTakeRecords(Cluster cluster, Disturbances disturban
         var needed = long.Max(
             ImageFacts.MinInSync(call.Server.Running!.Metadata.Image, replica.Name.Topic, call.Node),
             call.Server.Setting("min.insync.replicas", 1));
-        return new Lead(replica, assignment, assignment.Isr.Count >= needed);
+        var hasEnough = assignment.Isr.Count >= long.Min(needed, assignment.Replicas.Count);
+        return new Lead(replica, assignment, hasEnough);
     }
 
     private bool MayHaveBeenLocked(ServedCall call) =>

@@ -82,6 +82,7 @@ public sealed class FalseAlarmTests
             Acks = -1, TopicData = [new() { Name = topic.Name, PartitionData = [new()] }],
         };
         var call = new ServedCall(machine, new NodeId(SmallPlan.Producer), null!, write, cluster.World.Now);
+        Assert.Equal(Excuse.None, oracle.ExcuseFor(call));
 
         var replica = machine.Running!.Partitions.Find(topic.Name, 0)!;
         var before = replica.Leading!.Assignment;

@@ -113,6 +113,17 @@ public sealed class LogOracleTests
     }
 
     [Fact]
+    public void A_gap_does_not_excuse_an_offset_inside_an_earlier_batch()
+    {
+        var (ahead, behind) = (new NodeId(2), new NodeId(3));
+        Assert.Null(_oracle.Check(ahead, new LogOpened(Log, At(0), At(25), 0)));
+        Assert.Null(_oracle.Check(ahead, Batch(25, 30, epoch: 1)));
+        Assert.Null(_oracle.Check(behind, new LogOpened(Log, At(0), At(15), 0)));
+
+        AssertBroken("L4", _oracle.Check(behind, Batch(15, 16, epoch: 1)));
+    }
+
+    [Fact]
     public void What_was_cut_off_stays_away()
     {
         Assert.Null(Check(new LogTruncated(Log, At(0), At(10))));
