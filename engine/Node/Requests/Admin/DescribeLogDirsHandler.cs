@@ -19,14 +19,20 @@ public sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandler<
 
     private async EngineTask Respond(Exchange exchange, DescribeLogDirsRequest request)
     {
+        var measured = new List<(LogDirectory Directory, DiskSpace Space)>();
+        foreach (var directory in admin.Directories)
+        {
+            measured.Add((directory, directory.IsOffline ? DiskSpace.Unknown : await directory.Disk.Space()));
+        }
+
+        // Nothing waits from here on. Otherwise a replica that moves could be in two directories, or in none.
         var response = new DescribeLogDirsResponse();
         var wanted = request.Topics?
             .Where(topic => admin.Node.Image.Topic(topic.Topic) is not null)
             .SelectMany(static topic => topic.Partitions.Select(one => new TopicPartition(topic.Topic, one)))
             .ToHashSet();
-        foreach (var directory in admin.Directories)
+        foreach (var (directory, space) in measured)
         {
-            var space = directory.IsOffline ? DiskSpace.Unknown : await directory.Disk.Space();
             response.Results.Add(new DescribeLogDirsResponseResult
             {
                 ErrorCode = directory.IsOffline ? ErrorCode.KafkaStorageError : ErrorCode.None,
