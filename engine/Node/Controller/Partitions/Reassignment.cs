@@ -41,7 +41,7 @@ public static class Reassignment
             return partition;
         }
         List<int> targets = [.. partition.Replicas.Except(partition.RemovingReplicas)];
-        if (targets.Except(partition.Isr).Any())
+        if (targets.HasAnyOutside(partition.Isr))
         {
             return partition;
         }
