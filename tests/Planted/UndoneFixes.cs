@@ -179,6 +179,31 @@ internal static class UndoneFixes
             new("sim/Workloads/WaitingReader.cs", "_client.Expected.HadBacklog(storedAt)", "false"),
         ]),
 
+        // A follower may not leave the ISR, although each of its fetches brings only one tiny segment.
+        new("follower-behind-tiny-segments", ["E4"], [
+            new(
+                "sim/Strict/Causes/ChangesHaveCauses.cs",
+                "backlogs.IsTrailing(new NodeId(broker), partition)",
+                "partition.Partition < 0"),
+        ]),
+
+        // A write may not be refused for long, although min.insync.replicas was raised above the ISR.
+        new("min-isr-raised-above-the-isr", ["E1"], [
+            new("sim/Strict/Causes/ErrorCauses.cs", "Backlog | ErrorCause.SmallIsr", "Backlog"),
+        ]),
+
+        // DescribeLogDirs waits between two directories, so it describes them at different moments.
+        new("log-dirs-described-in-steps", ["C11"], [
+            new(
+                "engine/Node/Requests/Admin/DescribeLogDirsHandler.cs",
+                "directory.IsOffline ? DiskSpace.Unknown : await directory.Disk.Space()",
+                "DiskSpace.Unknown"),
+            new(
+                "engine/Node/Requests/Admin/DescribeLogDirsHandler.cs",
+                "response.Results.Add(",
+                "await directory.Disk.Space(); response.Results.Add("),
+        ]),
+
         // Restored files have no modification time, so retention deletes them at once.
         new("restored-files-without-a-time", ["R1"], [
             new(

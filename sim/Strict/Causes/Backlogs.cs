@@ -20,6 +20,7 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
     private const long WaitedBehindTwoMsMin = 1_000;    // a follower writes once for each of its slow fetches
     private const int WritesBeforeMin = 3;
     private const long SpreadEveryMs = 100;
+    private const long TrailingMs = 1_000;
 
     private readonly Dictionary<(NodeId, TopicPartition), WrittenLog> _logs = [];
     private readonly Dictionary<NodeId, Instant> _delayedAt = [];
@@ -43,6 +44,13 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
 
     /// <summary>Whether a node has been behind the quorum's leader, from this time on.</summary>
     public bool HasMetadataLaggedSince(Instant since) => _metadataLaggedAt >= since;
+
+    /// <summary>
+    /// Whether a follower keeps writing, but no fetch has brought it to its leader's end for a second.
+    /// A fetch ends with a segment, so tiny segments can keep a small lag until the follower leaves the ISR.
+    /// </summary>
+    public bool IsTrailing(NodeId follower, TopicPartition partition) =>
+        _logs.GetValueOrDefault((follower, partition))?.TrailedAt?.PlusMs(TrailingMs) >= Now;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
@@ -92,8 +100,25 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
                 && ((since < thirdLastAt && Now.MsSince(since) > WaitedMsMin)
                     || (since < secondLastAt && Now.MsSince(since) > WaitedBehindTwoMsMin));
         }
+        NoteTrailing(node, written, log);
         log.WriteTimes.Enqueue(Now);
         log.End = written.EndOffset;
+    }
+
+    private void NoteTrailing(NodeId node, in LogWritten written, WrittenLog log)
+    {
+        // The leader had the next batch before the fetch for this write began.
+        var isBehind = LeaderOf(node, written.Partition) is { } leaders && leaders != log
+            && leaders.AppendedAt(written.EndOffset) < log.WrittenAt;
+        if (!isBehind)
+        {
+            log.CaughtUpAt = Now;
+        }
+        else if (Now.MsSince(log.CaughtUpAt) >= TrailingMs)
+        {
+            log.TrailedAt = Now;
+        }
+        log.WrittenAt = Now;
     }
 
     /// <summary>A batch waits for a member of the ISR from the time at which the leader has it.</summary>
@@ -137,6 +162,13 @@ internal sealed class Backlogs(Cluster cluster) : IOracle
         public Queue<Instant> WriteTimes { get; } = [];
 
         public Offset End { get; set; } = end;
+
+        public Instant WrittenAt { get; set; }
+
+        /// <summary>When a write has last taken all that the leader had before it.</summary>
+        public Instant CaughtUpAt { get; set; }
+
+        public Instant? TrailedAt { get; set; }
 
         /// <summary>Returns when the log got the batch that follows the offset.</summary>
         public Instant AppendedAt(Offset offset)

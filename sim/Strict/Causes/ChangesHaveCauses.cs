@@ -43,7 +43,8 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
             BrokerChanged { IsActive: false } change => $"broker {change.Broker} is fenced",
             BrokerRegistering => "the broker registers again",
             PartitionChanged { Before: { } before, After: var after } change
-                when before.Isr.Except(after.Isr).Any(it => after.Replicas.Contains(it) && !IsStarved(it))
+                when before.Isr.Except(after.Isr)
+                        .Any(it => after.Replicas.Contains(it) && !MayFallBehind(it, change.Partition))
                     && IsSteady(change.Partition) && !before.Isr.Any(HasBacklog) =>
                 $"the ISR of {change.Partition} shrinks to {string.Join(',', after.Isr)}",
             IsrChangeRefused refusal when time.MsSince(disturbances.ChangedAt) > Disturbances.SettleMs =>
@@ -77,6 +78,9 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
 
     private bool HasBacklog(int broker) =>
         backlogs.ExcuseFor(new NodeId(broker), cluster.World.Now) != Excuse.None;
+
+    private bool MayFallBehind(int broker, TopicPartition partition) =>
+        IsStarved(broker) || backlogs.IsTrailing(new NodeId(broker), partition);
 
     /// <summary>Each fetch of this follower brings only one batch, so it may fall behind.</summary>
     private bool IsStarved(int broker) =>

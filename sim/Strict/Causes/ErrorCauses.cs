@@ -75,8 +75,8 @@ internal static class ErrorCauses
             or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.NotCoordinator
             or ErrorCode.TransactionCoordinatorFenced => Unrest,
         ErrorCode.CoordinatorNotAvailable => Unrest | ErrorCause.SmallIsr | ErrorCause.ShortTimeout,
-        ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend or ErrorCode.RequestTimedOut
-            => Unrest | ErrorCause.Backlog,
+        ErrorCode.NotEnoughReplicas => Unrest | ErrorCause.Backlog | ErrorCause.SmallIsr,
+        ErrorCode.NotEnoughReplicasAfterAppend or ErrorCode.RequestTimedOut => Unrest | ErrorCause.Backlog,
         ErrorCode.CoordinatorLoadInProgress => Unrest | ErrorCause.Backlog | ErrorCause.Loading,
         ErrorCode.InvalidReplicationFactor => ErrorCause.Fault,
         ErrorCode.KafkaStorageError => ErrorCause.DiskFault | ErrorCause.FullDisk,
