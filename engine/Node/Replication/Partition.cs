@@ -288,6 +288,7 @@ public sealed class Partition : ILogListener
         log.Apply(Settings.Log);
         log.Listen(this);
         log.Producers.OnHighWatermark(HighWatermark);
+        Waits.OnLogSwitched();
     }
 
     /// <summary>Called once the controller knows that this replica may have lost records.</summary>

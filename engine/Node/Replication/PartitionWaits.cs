@@ -102,6 +102,16 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
         ForEach(_readers, 0, static (watcher, _) => watcher.OnRemoteNews());
     }
 
+    /// <summary>
+    /// The new log does not know which transactions have ended above the high watermark, so its last stable
+    /// offset may be higher.
+    /// </summary>
+    internal void OnLogSwitched()
+    {
+        partition.Resting.Rouse();
+        Tell(_readers, 0);
+    }
+
     internal void OnReplicasChanged() => _deletions.WakeAll();
 
     /// <summary>Fails all waiting appends and wakes all other waiters.</summary>
