@@ -204,6 +204,16 @@ internal static class UndoneFixes
                 "await directory.Disk.Space(); response.Results.Add("),
         ]),
 
+        // A move to another log directory raises the last stable offset, but wakes no waiting fetch.
+        new("moved-log-wakes-no-reader", ["E3"], [
+            new("engine/Node/Replication/Partition.cs", "Waits.OnLogSwitched();", ""),
+        ]),
+
+        // A leader that is cut off may not miss an object, although its successor has deleted it.
+        new("object-deleted-by-a-later-leader", ["E1"], [
+            new("sim/Strict/Causes/StoreNeeds.cs", "HasLaterLeader(cluster, leader.Partition)", "false"),
+        ]),
+
         // Restored files have no modification time, so retention deletes them at once.
         new("restored-files-without-a-time", ["R1"], [
             new(

@@ -52,7 +52,7 @@ internal enum ErrorCause
     /// <summary>A consumer reads from a follower whose old records are in the object store.</summary>
     Offloaded = 8192,
 
-    /// <summary>The node reads remote records of a topic whose deletion it has not seen yet.</summary>
+    /// <summary>The node reads remote records whose deletion it has not seen yet.</summary>
     Discarded = 16384,
 
     /// <summary>A coordinator is still reading its log, in pieces that a knob may make tiny.</summary>

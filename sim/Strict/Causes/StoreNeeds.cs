@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Node.Controller;
+using Testbed.Node.Replication;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -23,19 +24,24 @@ internal static class StoreNeeds
         TopicsOf(request).Any(name => IsTiered(server, name));
 
     /// <summary>
-    /// Whether the node has missed an object in a folder that the newest metadata has discarded. The janitor
-    /// does not wait until all brokers know that.
+    /// Whether the node has missed an object that the janitor or a later leader may have deleted. Neither
+    /// waits until all brokers know the newest metadata.
     /// </summary>
     public static bool MissesDiscarded(Cluster cluster, ServedCall call) =>
         call.Server.Running is { } node && node.Tiers.Leaders.Any(leader => leader.Reads.Damage is not null
-            && TieredTopics.FolderName(cluster.Oracles.NewestMetadata, leader.Partition.TopicId)
-                != TieredTopics.FolderName(node.Metadata.Image, leader.Partition.TopicId));
+            && (HasLaterLeader(cluster, leader.Partition)
+                || TieredTopics.FolderName(cluster.Oracles.NewestMetadata, leader.Partition.TopicId)
+                    != TieredTopics.FolderName(node.Metadata.Image, leader.Partition.TopicId)));
 
     /// <summary>Whether a consumer asks a follower for records that only the leader can read.</summary>
     public static bool IsBelowFollower(ServedCall call) =>
         call.Request is FetchRequest { RackId.Length: > 0 } && call.Server.Running is { } node
         && node.Partitions.All.Any(static it => !it.IsLeader && it.Log.Settings.IsTiered
             && it.Log.StartOffset.Value > 0);
+
+    private static bool HasLaterLeader(Cluster cluster, Partition replica) =>
+        ImageFacts.Find(cluster.Oracles.NewestMetadata.Topic(replica.Name.Topic), replica.Name.Partition)
+            ?.LeaderEpoch > replica.Epoch;
 
     private static IEnumerable<string> TopicsOf(IRequest sent) => sent switch
     {
