@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.IO;
+using System.Linq;
 using System.Runtime.Versioning;
 using System.Threading.Tasks;
 using Testbed.Runner;
@@ -23,6 +24,9 @@ internal sealed class FiguresCommand
         "-XX:InitiatingHeapOccupancyPercent=35", "-XX:MaxInlineLevel=15",
     ];
 
+    private static readonly string[] PartsWithKafka =
+        ["idle", "requests", "replication", "shares", "throughput", "shards", "failover"];
+
     private readonly Argument<string> _testbed = new("testbed") { Description = "The installed program." };
     private readonly Option<string> _beside = new("--beside") { Description = "Another release's program." };
     private readonly Option<bool> _alone = new("--no-kafka") { Description = "Measures no broker of Kafka." };
@@ -35,7 +39,8 @@ internal sealed class FiguresCommand
 
     private readonly Option<string[]> _only = new("--only")
     {
-        Description = "Measures only these parts.",
+        Description = "Measures only these parts, which docs/figures.md lists. It follows the program.",
+        HelpName = "part",
         AllowMultipleArgumentsPerToken = true,
     };
 
@@ -94,6 +99,10 @@ internal sealed class FiguresCommand
     {
         var home = RepositoryFolder.Beside("KAFKA_HOME", "kafka") ?? throw new CommandException(
             "Set KAFKA_HOME to an installation of Apache Kafka. With --no-kafka, only throughput needs it.");
+        if (!Directory.Exists(Path.Join(home, "libs")))
+        {
+            throw new CommandException($"KAFKA_HOME is '{home}', which lacks Kafka's folder libs.");
+        }
         var words = NodeProgram.Find("KAFKA_HOME", home).Command;
         return new("Apache Kafka", [words[0], .. JavaOptions, .. words[^2..]], IsKafka: true);
     }
@@ -108,12 +117,18 @@ internal sealed class FiguresCommand
         var overrides = parsed.GetValue(_overrides) ?? [];
         if (_writes && overrides.Length > 0)
         {
-            throw new CommandException("The page shows the default settings. Drop --override or --write.");
+            throw new CommandException("The page would not name that setting. Drop --override or --write.");
         }
+        if (Array.Find(overrides, static it => it.IndexOf('=') <= 0) is { } wrong)
+        {
+            throw new CommandException($"--override needs NAME=VALUE, not '{wrong}'.");
+        }
+        var parts = parsed.GetValue(_only) is [_, ..] named ? named : [.. Parts.Keys];
+        var needsKafka = !parsed.GetValue(_alone) && parts.Intersect(PartsWithKafka).Any();
         _products.Add(new(FindRelease("Testbed", parsed.GetValue(_testbed)!), overrides));
         _products.AddRange(parsed.GetValue(_beside) is { } other ? [new(FindRelease(Beside, other))] : []);
-        _products.AddRange(parsed.GetValue(_alone) ? [] : [new(FindKafka())]);
-        foreach (var name in parsed.GetValue(_only) is [_, ..] named ? named : [.. Parts.Keys])
+        _products.AddRange(needsKafka ? [new(FindKafka())] : []);
+        foreach (var name in parts)
         {
             await Measure(name);
         }
