@@ -17,16 +17,16 @@ internal sealed class LockWaits(PostgresServer server)
     private const int FirstPollMs = 3;
 
     private readonly List<PostgresBackend> _open = [];    // those with a batch, the oldest batch first
-    private readonly HashSet<PostgresBackend> _takenBack = [];
     private readonly Dictionary<int, int> _pids = [];     // by real process id
     private bool _isSettling;
 
     /// <summary>True while all sessions are ending, so that no batch may go on.</summary>
     public bool IsStopped { get; set; }
 
-    private IEnumerable<PostgresBackend> Sent => _open.Where(one => !_takenBack.Contains(one));
+    private IEnumerable<PostgresBackend> Sent =>
+        _open.Where(static one => one.Phase != BackendPhase.TakenBack);
 
-    private IEnumerable<PostgresBackend> Waiting => Sent.Where(static one => one.IsBusy && one.Sleep is null);
+    private IEnumerable<PostgresBackend> Waiting => Sent.Where(static one => one.IsReading);
 
     public IEnumerable<PostgresBackend> NewestFirst() => Enumerable.Reverse(_open);
 
@@ -64,7 +64,6 @@ internal sealed class LockWaits(PostgresServer server)
     public void End(PostgresBackend backend)
     {
         _open.Remove(backend);
-        _takenBack.Remove(backend);
         SetClocks();
         backend.Dispose();
         Settle();
@@ -108,12 +107,10 @@ internal sealed class LockWaits(PostgresServer server)
             else if (active is { CanBeTakenBack: true } && Waiting.Contains(active) && Waiting.Skip(1).Any())
             {
                 active.TakeBack();
-                _takenBack.Add(active);
             }
             else if ((active = _open.Find(MayGoOn)) is not null)
             {
                 Send(active);
-                _takenBack.Remove(active);
             }
             else
             {
@@ -128,13 +125,13 @@ internal sealed class LockWaits(PostgresServer server)
         }
     }
 
-    private bool MayGoOn(PostgresBackend backend) => _takenBack.Contains(backend)
+    private bool MayGoOn(PostgresBackend backend) => backend.Phase == BackendPhase.TakenBack
         && (backend.DueError is not null || backend.Wait!.MayBeOver || !Waiting.Any());
 
     private void Send(PostgresBackend backend)
     {
         SetClocks();
-        if (_takenBack.Contains(backend))
+        if (backend.Phase == BackendPhase.TakenBack)
         {
             backend.Database.SetClock(server.ClockMicroseconds);
         }
@@ -167,18 +164,18 @@ internal sealed class LockWaits(PostgresServer server)
                 // PostgreSQL times each wait by itself, and a row has a new wait for each of its writers.
                 var isSame =
                     backend.Wait?.Blockers.Any(old => blockers.Exists(one => one.Backend == old.Backend));
-                backend.Wait = isSame == true ? backend.Wait! : new LockWait(blockers);
-                backend.Wait.Blockers = blockers;
-                backend.IsSuspended = server.Real.CanSuspend;
+                var wait = isSame == true ? backend.Wait! : new LockWait(blockers);
+                wait.Blockers = blockers;
+                backend.OnBlocked(wait);
                 return CallWords.List(blockers.Select(static one => one.Backend.RealPid));
             }
-            backend.IsSuspended = false;
+            backend.Resume();
             if (Environment.TickCount64 > limit)
             {
                 throw new IOException($"A statement has not ended after {RealLink.PatienceMs / 1_000} s.");
             }
         }
-        (backend.Wait, backend.IsSuspended) = (null, false);
+        backend.ForgetWait();
         return "";
     }
 
@@ -219,7 +216,7 @@ internal sealed class LockWaits(PostgresServer server)
                 if (ReferenceEquals(backend.Sleep, sleep))
                 {
                     SetClocks();
-                    backend.Sleep = null;
+                    backend.Resume();
                     backend.Database.Wake(sleep.Number);
                     Settle(backend);
                 }

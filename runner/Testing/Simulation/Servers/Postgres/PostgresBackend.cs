@@ -4,15 +4,13 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using Testbed.Foundation;
+using static Testbed.Testing.Simulation.BackendPhase;
 
 namespace Testbed.Testing.Simulation;
 
 /// <summary>Runs the batches of one session on its real backend. <see cref="LockWaits"/> steers it.</summary>
 internal sealed class PostgresBackend : IDisposable
 {
-    /// <summary>The <see cref="Status"/> while the backend waits for the rows of a COPY.</summary>
-    public const char Copying = 'G';
-
     /// <summary>The first word of the notices with which Catalog.sql calls the bridge.</summary>
     public const string NoticeMark = "testbed:";
 
@@ -27,7 +25,6 @@ internal sealed class PostgresBackend : IDisposable
     private List<string> _sequences = [];    // their values before a batch that can be taken back
     private long _beganAt;
     private long _changedAt;
-    private bool _isInPrelude;
     private bool _hasSavepoint;
     private bool _hasTimeouts;
 
@@ -64,14 +61,19 @@ internal sealed class PostgresBackend : IDisposable
 
     public IEnumerable<PostgresMessage> Greeting => _link.Greeting;
 
-    /// <summary>See <see cref="PostgresMessage.Ready"/>. A running batch does not change it.</summary>
-    public char Status { get; private set; } = 'I';
+    public BackendPhase Phase { get; private set; }
+
+    /// <summary>A running batch does not change it. A COPY counts as an open transaction.</summary>
+    public BackendTransaction Status { get; private set; } = BackendTransaction.Idle;
 
     /// <summary>The batch that has no response yet.</summary>
     public PostgresBatch? Batch { get; private set; }
 
     /// <summary>True while the real backend has the batch, and has not finished it.</summary>
-    public bool IsBusy { get; private set; }
+    public bool IsBusy => IsReading || Phase == Sleeping;
+
+    /// <summary>True while the real backend may send more without being woken.</summary>
+    public bool IsReading => Phase is Prelude or Running or Waiting;
 
     /// <summary>True if the real server has ended the session, as DROP DATABASE can.</summary>
     public bool IsClosed => _link.IsClosed;
@@ -96,10 +98,10 @@ internal sealed class PostgresBackend : IDisposable
     }
 
     /// <summary>Not null while the batch is in pg_sleep.</summary>
-    public BackendSleep? Sleep { get; set; }
+    public BackendSleep? Sleep { get; private set; }
 
     /// <summary>Not null while the batch waits for a lock, also if it was taken back.</summary>
-    public LockWait? Wait { get; set; }
+    public LockWait? Wait { get; private set; }
 
     /// <summary>The error with which the batch must end if it waits.</summary>
     public PostgresError? DueError { get; set; }
@@ -107,11 +109,14 @@ internal sealed class PostgresBackend : IDisposable
     /// <summary>Counts the batches that have ended. A lock can only become free when this changes.</summary>
     public int EndedCount { get; private set; }
 
+    /// <summary>Whether the backend would run a statement of the bridge now.</summary>
+    private bool TakesSql => Phase is Idle or TakenBack && Status != BackendTransaction.Failed;
+
     public void Begin(PostgresBatch batch)
     {
         Invariant.Assert(Batch is null);
         (Batch, _changedAt) = (batch, _server.ClockMicroseconds);
-        _beganAt = Status == 'I' ? _changedAt : _beganAt;
+        _beganAt = Status == BackendTransaction.Idle ? _changedAt : _beganAt;
         foreach (var statement in batch.Statements.Where(static one => one.MentionsTimeouts))
         {
             _hasTimeouts = true;
@@ -123,13 +128,13 @@ internal sealed class PostgresBackend : IDisposable
     /// <param name="mustBeUndoable">True if another backend waits, and cannot be suspended.</param>
     public void Send(bool mustBeUndoable)
     {
-        var (batch, isInTransaction) = (Batch!, Status == 'T');
-        CanBeTakenBack = mustBeUndoable && Status is 'I' or 'T' && batch.CanBeUndone(isInTransaction);
+        var (batch, isInTransaction) = (Batch!, Status == BackendTransaction.Open);
+        CanBeTakenBack = mustBeUndoable && TakesSql && batch.CanBeUndone(isInTransaction);
         _sequences = CanBeTakenBack ? Database.SaveSequences() : [];
         _hasSavepoint = CanBeTakenBack && isInTransaction;
-        _isInPrelude = Status is 'I' or 'T'
-            && batch.Statements is not [{ Verb: "discard" or "begin" or "rollback" }];
-        if (_isInPrelude)
+        var hasPrelude = TakesSql && batch.Statements is not [{ Verb: "discard" or "begin" or "rollback" }];
+        Become(hasPrelude ? Prelude : Running);
+        if (hasPrelude)
         {
             var seesSessions =
                 _server.HasSessionReaders || batch.Statements.Any(static one => one.SeesSessions);
@@ -139,7 +144,6 @@ internal sealed class PostgresBackend : IDisposable
                 + (_hasSavepoint ? $"savepoint {Savepoint}" : "")));
         }
         _link.Send(batch.Bytes);
-        IsBusy = true;
     }
 
     /// <summary>
@@ -147,34 +151,57 @@ internal sealed class PostgresBackend : IDisposable
     /// </summary>
     public bool Read(int ms)
     {
-        while (IsBusy && Sleep is null && _link.Next(ms) is { } message)
+        while (IsReading && _link.Next(ms) is { } message)
         {
-            if (_isInPrelude && message.Type != 'A'
-                && !(message.Type == 'E' && message.Field('V') == "FATAL"))
-            {
-                _isInPrelude = message.Type != 'Z';
-            }
-            else if (message.Type != 'N' || !TryObey(message.Field('M')?.Split(' ') ?? []))
-            {
-                _response.Add(message);
-                IsBusy = message.Type is not ('Z' or Copying);
-            }
+            OnMessage(message);
         }
-        IsBusy &= !IsClosed;
-        return !IsBusy || Sleep is not null;
+        if (IsReading && IsClosed)
+        {
+            Become(Answered);
+        }
+        return !IsReading;
+    }
+
+    /// <summary>Called at each look at a blocked batch. A prelude that is blocked keeps its phase.</summary>
+    public void OnBlocked(LockWait wait)
+    {
+        Invariant.Assert(IsReading);
+        (Wait, IsSuspended) = (wait, _server.Real.CanSuspend);
+        if (Phase == Running)
+        {
+            Become(Waiting);
+        }
+    }
+
+    /// <summary>Lets the batch go on after a wait or a sleep.</summary>
+    public void Resume()
+    {
+        Invariant.Assert(IsBusy);
+        (Sleep, IsSuspended) = (null, false);
+        if (Phase is Waiting or Sleeping)
+        {
+            Become(Running);
+        }
+    }
+
+    /// <summary>Called when the batch has ended or sleeps.</summary>
+    public void ForgetWait()
+    {
+        Invariant.Assert(Phase is Answered or Sleeping);
+        (Wait, IsSuspended) = (null, false);
     }
 
     /// <summary>Ends a batch that waits or sleeps, with <see cref="DueError"/> if there is one.</summary>
     public void Interrupt()
     {
         _server.Real.Control.Query($"select pg_cancel_backend({RealPid})");
-        (Sleep, IsSuspended) = (null, false);
+        Resume();
         if (!Read(RealLink.PatienceMs))
         {
             throw new IOException("PostgreSQL has ignored a cancellation.");
         }
         if (DueError is { } error
-            && _response.FindLastIndex(static one => one.Type == 'E') is >= 0 and var at)
+            && _response.FindLastIndex(static one => one.IsError) is >= 0 and var at)
         {
             _response[at] = error.Message;
         }
@@ -186,11 +213,12 @@ internal sealed class PostgresBackend : IDisposable
     {
         Invariant.Assert(CanBeTakenBack);
         Interrupt();
-        var hasBegun = _response[^1].Rest is not [(byte)'I'];
-        _response.RemoveAll(static one => one.Type != 'A');
+        Become(TakenBack);
+        var hasBegun = _response[^1].Status != BackendTransaction.Idle;
+        _response.RemoveAll(static one => one.Type != BackendCode.Notification);
         foreach (var name in Batch!.Prepared)
         {
-            _link.Send(PostgresMessage.Of('C', PostgresMessage.Text($"S{name}")));
+            _link.Send(PostgresMessage.Of(FrontendCode.Close, PostgresMessage.Text($"S{name}")));
         }
         _link.Query(_hasSavepoint ? Rollback : hasBegun ? "rollback" : "");
         Database.RestoreSequences(_sequences);
@@ -199,17 +227,19 @@ internal sealed class PostgresBackend : IDisposable
     /// <summary>Passes the response of a batch that has ended to the session.</summary>
     public void Finish()
     {
-        Invariant.Assert(!IsBusy);
+        Invariant.Assert(Phase == Answered);
         var (batch, response) = (Batch!, _response);
         (Batch, Wait, DueError, _response, _changedAt) = (null, null, null, [], _server.NowMicroseconds);
         EndedCount++;
+        Become(!IsClosed && response[^1].Type == BackendCode.CopyIn ? Copying : Idle);
         if (!IsClosed)
         {
-            Status = response[^1].Type == Copying ? Copying : (char)response[^1].Rest[0];
+            Status = Phase == Copying ? BackendTransaction.Open : response[^1].Status;
             if (_hasSavepoint)
             {
                 // An error must also fail the enclosing transaction, which frees its locks.
-                _link.TryQuery(Status == 'E' ? Rollback + Failure : $"release {Savepoint}", out _);
+                var hasFailed = Status == BackendTransaction.Failed;
+                _link.TryQuery(hasFailed ? Rollback + Failure : $"release {Savepoint}", out _);
             }
             ReadTimeouts();
         }
@@ -220,10 +250,12 @@ internal sealed class PostgresBackend : IDisposable
     /// <param name="endsIt">True if that statement is a COMMIT.</param>
     public void FailTransaction(bool endsIt)
     {
-        if (Status == Copying)
+        Invariant.Assert(Phase is Idle or Copying);
+        if (Phase == Copying)
         {
-            _link.Send(PostgresMessage.Of('f', PostgresMessage.Text("")));
-            while (_link.Need().Type != 'Z')
+            Become(Idle);
+            _link.Send(PostgresMessage.Of(FrontendCode.CopyFail, PostgresMessage.Text("")));
+            while (_link.Need().Type != BackendCode.Ready)
             {
             }
         }
@@ -236,8 +268,8 @@ internal sealed class PostgresBackend : IDisposable
     /// <summary>A backend sends its pending notifications before it answers a query.</summary>
     public List<PostgresMessage> FetchNotifications()
     {
-        _link.Send(PostgresMessage.Of('S', []));
-        while (_link.Next(RealLink.PatienceMs) is { Type: not 'Z' } message)
+        _link.Send(PostgresMessage.Of(FrontendCode.Sync, []));
+        while (_link.Next(RealLink.PatienceMs) is { Type: not BackendCode.Ready } message)
         {
             _response.Add(message);
         }
@@ -270,7 +302,8 @@ internal sealed class PostgresBackend : IDisposable
             IsSuspended = false;
         }
         _link.Dispose();
-        (Batch, Wait, Sleep, IsBusy) = (null, null, null, false);
+        (Batch, Wait, Sleep) = (null, null, null);
+        Become(Closed);
         EndedCount++;
     }
 
@@ -291,9 +324,47 @@ internal sealed class PostgresBackend : IDisposable
         return [name, value];
     }
 
+    private void Become(BackendPhase next)
+    {
+        var isAllowed = (Phase, next) is (Idle or TakenBack, Prelude or Running)
+            or (Copying or Prelude or Waiting or Sleeping, Running)
+            or (Running, Waiting)
+            or (Running or Waiting, Sleeping)
+            or (Prelude or Running or Waiting, Answered)
+            or (Answered, TakenBack or Idle or Copying)
+            or (Copying, Idle)
+            or (not Closed, Closed);
+        var scheduler = _server.Host.Process.Scheduler;
+        scheduler.AssertTransition(isAllowed, Phase, next);
+        scheduler.Assert(Batch is null == next is Idle or Copying or Closed);
+        scheduler.Assert(Sleep is not null == (next == Sleeping));
+        Phase = next;
+    }
+
+    private void OnMessage(PostgresMessage message)
+    {
+        if (Phase == Prelude && message.Type != BackendCode.Notification && !message.IsFatal)
+        {
+            if (message.Type == BackendCode.Ready)
+            {
+                Become(Running);
+            }
+            return;
+        }
+        if (message.Type == BackendCode.Notice && TryObey(message.Field(NoticeField.Message)!.Split(' ')))
+        {
+            return;
+        }
+        _response.Add(message);
+        if (message.Type is BackendCode.Ready or BackendCode.CopyIn)
+        {
+            Become(Answered);
+        }
+    }
+
     private void ReadTimeouts()
     {
-        if (_hasTimeouts && Status is 'I' or 'T')
+        if (_hasTimeouts && TakesSql)
         {
             Timeouts.Read(_link.Query(SessionTimeouts.ShowingSql));
         }
@@ -308,6 +379,7 @@ internal sealed class PostgresBackend : IDisposable
         }
         var plain = CultureInfo.InvariantCulture;
         Sleep = new BackendSleep(long.Parse(dueAt, plain), long.Parse(number, plain));
+        Become(Sleeping);
         return true;
     }
 }

@@ -40,6 +40,6 @@ internal sealed record PostgresError(string Severity, string Code, string Words)
     public static PostgresError TransactionTimeout { get; } =
         new("FATAL", "25P04", "terminating connection due to transaction timeout");
 
-    public PostgresMessage Message =>
-        PostgresMessage.Of('E', PostgresMessage.Text($"S{Severity}\0V{Severity}\0C{Code}\0M{Words}\0"));
+    public PostgresMessage Message => PostgresMessage.Of(
+        BackendCode.Error, PostgresMessage.Text($"S{Severity}\0V{Severity}\0C{Code}\0M{Words}\0"));
 }

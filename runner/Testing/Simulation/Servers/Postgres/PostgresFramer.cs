@@ -25,14 +25,15 @@ internal sealed class PostgresFramer(RealPostgres real) : IRequestFramer
         }
         while (PostgresMessage.Take(bytes) is { } message)
         {
-            if (message.Type == 'X')
+            if (message.RequestType == FrontendCode.Terminate)
             {
                 return new PostgresHandshake(PostgresHandshake.Terminate, message);
             }
             _bytes.Add(Read(message).Bytes);
-            if (message.Type is 'Q' or 'S' or 'c' or 'f')
+            if (message.RequestType is FrontendCode.Query or FrontendCode.Sync
+                or FrontendCode.CopyDone or FrontendCode.CopyFail)
             {
-                return Finish(endsCopy: message.Type == 'c');
+                return Finish(endsCopy: message.RequestType == FrontendCode.CopyDone);
             }
         }
         return null;
@@ -88,15 +89,15 @@ internal sealed class PostgresFramer(RealPostgres real) : IRequestFramer
     /// <summary>Returns the message for the real server.</summary>
     private PostgresMessage Read(PostgresMessage message)
     {
-        switch (message.Type)
+        switch (message.RequestType)
         {
-            case 'Q':
+            case FrontendCode.Query:
                 var query = SqlText.Of(message.ReadText());
                 _statements.AddRange(query.Statements);
                 return PostgresMessage.Query(real.Translate(query));
-            case 'P':
+            case FrontendCode.Parse:
                 return ReadParse(message);
-            case 'B':
+            case FrontendCode.Bind:
                 ReadBind(message);
                 return message;
             default:
@@ -110,7 +111,8 @@ internal sealed class PostgresFramer(RealPostgres real) : IRequestFramer
         var name = message.ReadText();
         var sql = SqlText.Of(message.ReadText());
         var text = PostgresMessage.Text(real.Translate(sql));
-        var rewritten = PostgresMessage.Of('P', [.. PostgresMessage.Text(name), .. text, .. message.Rest]);
+        var rewritten =
+            PostgresMessage.Of(FrontendCode.Parse, [.. PostgresMessage.Text(name), .. text, .. message.Rest]);
         _parsed[name] = (sql, [.. Enumerable.Range(0, message.ReadShort()).Select(_ => message.ReadInt())]);
         if (name is not "")
         {

@@ -23,20 +23,20 @@ internal sealed class PostgresLink : IDisposable
         byte[] body = [.. PostgresMessage.Int(Version3), .. words.SelectMany(PostgresMessage.Text)];
         _link.Send([.. PostgresMessage.Int(body.Length + sizeof(int)), .. body]);
         var login = new PostgresLogin(server.User, server.Password);
-        for (var message = Need(); message.Type != 'Z'; message = Need())
+        for (var message = Need(); message.Type != BackendCode.Ready; message = Need())
         {
             switch (message.Type)
             {
-                case 'E':
+                case BackendCode.Error:
                     _link.Dispose();
                     throw new PostgresRefusalException(message);
-                case 'R' when login.Answer(message) is { } answer:
+                case BackendCode.Authentication when login.Answer(message) is { } answer:
                     Send(answer);
                     break;
-                case 'K':
+                case BackendCode.KeyData:
                     Pid = message.ReadInt();
                     break;
-                case 'S':
+                case BackendCode.ParameterStatus:
                     Greeting.Add(message);
                     break;
                 default:
@@ -57,10 +57,8 @@ internal sealed class PostgresLink : IDisposable
     /// <summary>Gets the messages that arrive unasked during a query, such as notifications.</summary>
     public Action<PostgresMessage>? Unasked { get; set; }
 
-    /// <summary>
-    /// The state of the transaction after the last query; see <see cref="PostgresMessage.Ready"/>.
-    /// </summary>
-    public char Status { get; private set; } = 'I';
+    /// <summary>The state of the transaction after the last query.</summary>
+    public BackendTransaction Status { get; private set; } = BackendTransaction.Idle;
 
     public bool IsClosed => _link.IsClosed;
 
@@ -98,34 +96,35 @@ internal sealed class PostgresLink : IDisposable
         List<string?[]> rows = [];
         error = null;
         var message = Need();
-        for (; message.Type != 'Z'; message = Need())
+        for (; message.Type != BackendCode.Ready; message = Need())
         {
             switch (message.Type)
             {
-                case 'T':
+                case BackendCode.RowDescription:
                     Types = TypesOf(message);
                     break;
-                case 'D':
+                case BackendCode.DataRow:
                     rows.Add(RowOf(message));
                     break;
-                case 'E':
+                case BackendCode.Error:
                     error = message;
                     break;
-                case 'G' when input is not null:
-                    Send(PostgresMessage.Of('d', Encoding.UTF8.GetBytes(input)));
-                    Send(PostgresMessage.Of('c', []));
+                case BackendCode.CopyIn when input is not null:
+                    Send(PostgresMessage.Of(FrontendCode.CopyData, Encoding.UTF8.GetBytes(input)));
+                    Send(PostgresMessage.Of(FrontendCode.CopyDone, []));
                     break;
-                case 'G':
-                    Send(PostgresMessage.Of('f', PostgresMessage.Text("give the rows with INSERT")));
+                case BackendCode.CopyIn:
+                    var advice = PostgresMessage.Text("give the rows with INSERT");
+                    Send(PostgresMessage.Of(FrontendCode.CopyFail, advice));
                     break;
-                case 'A' or 'N':
+                case BackendCode.Notification or BackendCode.Notice:
                     Unasked?.Invoke(message);
                     break;
                 default:
                     break;
             }
         }
-        Status = (char)message.Rest[0];
+        Status = message.Status;
         return rows;
     }
 
@@ -134,7 +133,7 @@ internal sealed class PostgresLink : IDisposable
     /// </summary>
     public void Dispose()
     {
-        Send(PostgresMessage.Of('X', []));
+        Send(PostgresMessage.Of(FrontendCode.Terminate, []));
         while (Next(RealLink.PatienceMs) is not null)
         {
         }
@@ -170,7 +169,7 @@ internal sealed class PostgresLink : IDisposable
 
 /// <summary>The real server has answered a login or a query of the bridge with an error.</summary>
 internal sealed class PostgresRefusalException(PostgresMessage error)
-    : IOException($"{error.Field('C')}: {error.Field('M')}")
+    : IOException($"{error.SqlState}: {error.Field(NoticeField.Message)}")
 {
     public PostgresMessage Error => error;
 }

@@ -40,7 +40,7 @@ internal sealed class PostgresLogin(string user, string password)
         _ => throw new IOException("PostgreSQL asks for a login other than by password. Change pg_hba.conf."),
     };
 
-    private static PostgresMessage Password(byte[] body) => PostgresMessage.Of('p', body);
+    private static PostgresMessage Password(byte[] body) => PostgresMessage.Of(FrontendCode.Password, body);
 
     private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
 

@@ -16,7 +16,21 @@ internal sealed class PostgresMessage(byte[] bytes)
 
     public byte[] Bytes => bytes;
 
-    public char Type => (char)bytes[0];
+    /// <summary>The type of a message from the server.</summary>
+    public BackendCode Type => (BackendCode)bytes[0];
+
+    /// <summary>The type of a message from a client.</summary>
+    public FrontendCode RequestType => (FrontendCode)bytes[0];
+
+    public bool IsError => Type == BackendCode.Error;
+
+    /// <summary>True for an error with which the server ends the session.</summary>
+    public bool IsFatal => IsError && Field(NoticeField.Severity) == "FATAL";
+
+    public string? SqlState => Field(NoticeField.SqlState);
+
+    /// <summary>The body of ReadyForQuery.</summary>
+    public BackendTransaction Status => (BackendTransaction)bytes[HeadBytes];
 
     /// <summary>The part of the body that has not been read.</summary>
     public ReadOnlySpan<byte> Rest => bytes.AsSpan(_at);
@@ -31,13 +45,13 @@ internal sealed class PostgresMessage(byte[] bytes)
             ? new(queue.Take(length + 1).ToArray())
             : null;
 
-    public static PostgresMessage Of(char type, ReadOnlySpan<byte> body) =>
-        new([(byte)type, .. Int(body.Length + sizeof(int)), .. body]);
+    public static PostgresMessage Of(BackendCode type, ReadOnlySpan<byte> body) => Of((byte)type, body);
 
-    public static PostgresMessage Query(string sql) => Of('Q', Text(sql));
+    public static PostgresMessage Of(FrontendCode type, ReadOnlySpan<byte> body) => Of((byte)type, body);
 
-    /// <param name="status">I for idle, T in a transaction, and E in a failed one.</param>
-    public static PostgresMessage Ready(char status) => Of('Z', [(byte)status]);
+    public static PostgresMessage Query(string sql) => Of(FrontendCode.Query, Text(sql));
+
+    public static PostgresMessage Ready(BackendTransaction status) => Of(BackendCode.Ready, [(byte)status]);
 
     public static byte[] Join(IEnumerable<PostgresMessage> messages)
     {
@@ -58,9 +72,9 @@ internal sealed class PostgresMessage(byte[] bytes)
         return number;
     }
 
-    /// <summary>Returns a field of an error or a notice: C is the SQLSTATE, and M the message.</summary>
-    public string? Field(char name) => Encoding.UTF8.GetString(bytes.AsSpan(HeadBytes)).Split('\0')
-        .FirstOrDefault(one => one.StartsWith(name))?[1..];
+    /// <summary>Returns a field of an error or a notice.</summary>
+    public string? Field(NoticeField name) => Encoding.UTF8.GetString(bytes.AsSpan(HeadBytes)).Split('\0')
+        .FirstOrDefault(one => one.StartsWith((char)name))?[1..];
 
     public int ReadInt() => BinaryPrimitives.ReadInt32BigEndian(Read(sizeof(int)));
 
@@ -77,4 +91,7 @@ internal sealed class PostgresMessage(byte[] bytes)
         _at += count;
         return read;
     }
+
+    private static PostgresMessage Of(byte type, ReadOnlySpan<byte> body) =>
+        new([type, .. Int(body.Length + sizeof(int)), .. body]);
 }

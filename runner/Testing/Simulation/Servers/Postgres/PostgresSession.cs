@@ -10,6 +10,8 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
 {
     private const int FirstPid = 100;
     private const int CancelKey = 1;
+    private const byte Accepted = (byte)'S';    // the answers to a request for encryption
+    private const byte Declined = (byte)'N';
 
     private readonly PostgresServer _server = server;
     private int _turn;           // counts the starts and the ends of batches, so that old timers lapse
@@ -52,14 +54,14 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
             End();
             return;
         }
-        if (response.Find(static one => one.Type == 'E') is { } error && _server.Real.IsOfGuard(error)
+        if (response.Find(static one => one.IsError) is { } error && _server.Real.IsOfGuard(error)
             && _server.Real.IsMadeSuperuser(backend.User)
             && !(_hasSetRole && _server.Real.Roles!.HasStandIns))
         {
             _server.FailRun($"PostgreSQL has refused SQL of {Client.Name}. {_server.Real.Explain(error)}");
         }
         var result = ResultOf(batch, response);
-        var isIdle = backend.Status == 'I';
+        var isIdle = backend.Status == BackendTransaction.Idle;
         _turn++;
         if (isIdle)
         {
@@ -79,13 +81,13 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
         Later(
             isIdle ? SessionTimeouts.Idle : SessionTimeouts.IdleInTransaction,
             isIdle ? PostgresError.IdleSession : PostgresError.IdleInTransaction,
-            () => _turn == turn && backend.Status != PostgresBackend.Copying);
+            () => _turn == turn && backend.Phase != BackendPhase.Copying);
         Respond(batch, ToClient(response), result);
     }
 
     public void FetchNotifications()
     {
-        if (_listens && Backend is { Batch: null, Status: 'I' } backend
+        if (_listens && Backend is { Batch: null, Status: BackendTransaction.Idle } backend
             && backend.FetchNotifications() is [_, ..] notifications)
         {
             Push(ToClient(notifications));
@@ -108,7 +110,7 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
                 End();
                 break;
             case PostgresHandshake { Code: PostgresHandshake.Tls or PostgresHandshake.Kerberos } wish:
-                Respond(request, wish.Code == PostgresHandshake.Tls ? [(byte)'S'] : [(byte)'N']);
+                Respond(request, wish.Code == PostgresHandshake.Tls ? [Accepted] : [Declined]);
                 break;
             case PostgresHandshake when _server.Outage is { } how:
                 EndWith(how == CallFailure.Throttled ? PostgresError.TooManyClients : PostgresError.Starting);
@@ -151,7 +153,7 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
         {
             Backend = new PostgresBackend(_server, this, _server.Databases.Open(name), login.Settings);
         }
-        catch (PostgresRefusalException refusal) when (refusal.Error.Field('V') == "FATAL")
+        catch (PostgresRefusalException refusal) when (refusal.Error.IsFatal)
         {
             Push(refusal.Error.Bytes);
             End();
@@ -164,10 +166,11 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
         }
         Respond(login, PostgresMessage.Join(
         [
-            PostgresMessage.Of('R', PostgresMessage.Int(0)),
+            PostgresMessage.Of(BackendCode.Authentication, PostgresMessage.Int(0)),
             .. Backend.Greeting,
-            PostgresMessage.Of('K', [.. PostgresMessage.Int(Pid), .. PostgresMessage.Int(CancelKey)]),
-            PostgresMessage.Ready('I'),
+            PostgresMessage.Of(
+                BackendCode.KeyData, [.. PostgresMessage.Int(Pid), .. PostgresMessage.Int(CancelKey)]),
+            PostgresMessage.Ready(BackendTransaction.Idle),
         ]));
     }
 
@@ -229,16 +232,18 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
 
     private string ResultOf(PostgresBatch batch, List<PostgresMessage> response)
     {
-        if (response.Find(static one => one.Type == 'E') is { } error)
+        if (response.Find(static one => one.IsError) is { } error)
         {
-            return $"failed with {error.Field('C')}";
+            return $"failed with {error.SqlState}";
         }
-        var tags = response.Where(static one => one.Type == 'C').Select(static one => one.Tag).ToList();
+        var tags = response.Where(static one => one.Type == BackendCode.CommandComplete)
+            .Select(static one => one.Tag)
+            .ToList();
         var hasChanged = batch.Statements.Any(static one => one.Tables.Writes.Count > 0)
             ? tags.Exists(static tag => !tag.EndsWith(" 0", StringComparison.Ordinal))
             : tags.Exists(static tag => tag.StartsWith("COPY", StringComparison.Ordinal));
         _hasChanged |= hasChanged;
-        var rows = response.Count(static one => one.Type == 'D');
+        var rows = response.Count(static one => one.Type == BackendCode.DataRow);
         return batch.Access switch
         {
             { IsCommit: true } when tags is ["ROLLBACK"] => "rolled back",
@@ -251,12 +256,12 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
     /// <summary>A notification begins with the process id of its sender.</summary>
     private byte[] ToClient(List<PostgresMessage> messages) => PostgresMessage.Join(messages.Select(message =>
     {
-        if (message.Type != 'A')
+        if (message.Type != BackendCode.Notification)
         {
             return message;
         }
         var real = message.ReadInt();
         var pid = _server.Waits.PidOf(real) ?? FirstPid;
-        return PostgresMessage.Of('A', [.. PostgresMessage.Int(pid), .. message.Rest]);
+        return PostgresMessage.Of(BackendCode.Notification, [.. PostgresMessage.Int(pid), .. message.Rest]);
     }));
 }

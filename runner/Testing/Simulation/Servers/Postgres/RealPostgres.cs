@@ -99,8 +99,9 @@ internal sealed class RealPostgres(ServerLease lease, int index) : IDisposable
         Roles is null ? _users.GetValueOrDefault(user, true) : !Roles.Restricted.Contains(user);
 
     /// <summary>Whether a shared server has denied a right. A program's own RAISE does not count.</summary>
-    public bool IsOfGuard(PostgresMessage error) => IsShared && error.Field('C') == NoPrivilege
-        && (error.Field('R') != "exec_stmt_raise" || error.Field('s') == "testbed");
+    public bool IsOfGuard(PostgresMessage error) => IsShared && error.SqlState == NoPrivilege
+        && (error.Field(NoticeField.Routine) != "exec_stmt_raise"
+            || error.Field(NoticeField.Schema) == "testbed");
 
     public string Explain(PostgresMessage error) => new PostgresRefusalException(error).Message
         + (IsOfGuard(error) ? $". On a shared server, SQL does not run as a superuser. {SharedAdvice}" : "");
@@ -229,7 +230,7 @@ internal sealed class RealPostgres(ServerLease lease, int index) : IDisposable
         {
             return Link(address with { Password = SharedRoles.Password }, settings);
         }
-        catch (PostgresRefusalException refusal) when (refusal.Error.Field('C') is ['2', '8', ..])
+        catch (PostgresRefusalException refusal) when (refusal.Error.SqlState is ['2', '8', ..])
         {
             throw new InvalidOperationException(
                 $"The PostgreSQL in {PostgresLauncher.Variable} must admit Testbed's roles by password. Use "

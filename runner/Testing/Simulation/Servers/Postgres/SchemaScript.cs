@@ -51,9 +51,9 @@ internal sealed class SchemaScript
             link.TryQuery(real.Prepare(sql), out var error, rows);
 
             // A dump names owners and grantees that it does not create. The programs need no grants.
-            var lacksRole = error?.Field('C') == UndefinedObject
-                && error.Field('M')!.Split(' ')[0] == "role"
-                && link.Status == 'I'
+            var lacksRole = error?.SqlState == UndefinedObject
+                && error.Field(NoticeField.Message)!.Split(' ')[0] == "role"
+                && link.Status == BackendTransaction.Idle
                 && (sql.Statements[0].Verb is "alter" or "grant" or "revoke"
                     || sql.Statements[0][1].Word == "policy");
             if (error is not null && !lacksRole)
@@ -62,7 +62,7 @@ internal sealed class SchemaScript
                     $"PostgreSQL has refused the statement in {LineOf(start)}. {real.Explain(error)}");
             }
         }
-        if (link.Status != 'I')
+        if (link.Status != BackendTransaction.Idle)
         {
             throw new InvalidOperationException("The schema begins a transaction that it does not commit.");
         }

@@ -48,12 +48,12 @@ public sealed class SimulatedPostgres
     {
         link.Query(prelude);
         var rows = link.TryQuery(_server.Real.Prepare(SqlText.Of(sql)), out var error);
-        var (types, isOpen) = (link.Types, link.Status != 'I');
+        var (types, isOpen) = (link.Types, link.Status != BackendTransaction.Idle);
         link.Query(isOpen ? "rollback; reset all" : "reset all");
         if (error is not null || isOpen)
         {
             var reason = error is null ? "It leaves a transaction open."
-                : error.Field('C') == PostgresError.LockTimeout.Code
+                : error.SqlState == PostgresError.LockTimeout.Code
                     ? "A program holds a lock that it needs. Let time pass first."
                 : _server.Real.Explain(error);
             throw new InvalidOperationException(
@@ -77,7 +77,7 @@ public sealed class SimulatedPostgres
             _name,
             link =>
             {
-                link.Unasked = notice => signals.Add((notice.Field('M') ?? "").Split(' '));
+                link.Unasked = notice => signals.Add((notice.Field(NoticeField.Message) ?? "").Split(' '));
                 return Run(link, prelude, sql);
             },
             isWrite));

@@ -1,0 +1,9 @@
+namespace Testbed.Testing.Simulation;
+
+/// <summary>The transaction status in PostgreSQL's message ReadyForQuery.</summary>
+internal enum BackendTransaction
+{
+    Idle = 'I',
+    Open = 'T',
+    Failed = 'E',
+}
