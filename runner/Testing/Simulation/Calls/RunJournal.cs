@@ -135,6 +135,13 @@ internal sealed class RunJournal(World world, Plan plan, IReadOnlyList<IRunServi
         return Add(call.Node, EntryKind.Fault, words, call.Cause);
     }
 
+    /// <summary>Adds a sentence that the story tells together with the latest fault.</summary>
+    public void OnAftermath(int node, string words)
+    {
+        var entry = Add(node, EntryKind.Call, words);
+        _entries.FindLast(static one => one.Kind == EntryKind.Fault)?.Rivals.Add(entry);
+    }
+
     /// <summary>Tells a call of <see cref="ClusterTroubles"/>.</summary>
     public void OnTrouble(string words) => Add(AtCall.TestNode, EntryKind.Fault, $"the test {words}");
 

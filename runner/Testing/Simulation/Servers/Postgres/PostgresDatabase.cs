@@ -12,6 +12,7 @@ internal sealed class PostgresDatabase(RealPostgres real, string realName) : IDi
     // Virtual time stands still, so a lock of a program is never freed while this session waits.
     private const string LockTimeout = "200ms";
 
+    private readonly SequenceGaps _gaps = new();
     private PostgresLink? _link;
     private long _clockMicroseconds;
 
@@ -34,6 +35,9 @@ internal sealed class PostgresDatabase(RealPostgres real, string realName) : IDi
 
     /// <summary>Ends the pg_sleep that has announced this number.</summary>
     public void Wake(long number) => Link.Query($"select setval('pg_catalog.testbed_wakeup', {number})");
+
+    /// <inheritdoc cref="SequenceGaps.Skip"/>
+    public List<string> SkipSequenceValues() => _gaps.Skip(Link);
 
     /// <summary>Returns nothing while a sequence is locked.</summary>
     public List<string> SaveSequences() =>

@@ -44,6 +44,11 @@ internal sealed class PostgresDatabases(RealPostgres real, long startMicrosecond
     /// <summary>The names that the test has given.</summary>
     public IEnumerable<string> Declared => _schemas.Keys;
 
+    /// <summary>The databases that programs can have used, and have not dropped.</summary>
+    public IEnumerable<PostgresDatabase> InUse => _open.Where(static one => one.Key != StandIn)
+        .Select(static one => one.Value)
+        .Where(one => !MayHaveChanged || real.IdOf(one.RealName) == one.Id);
+
     /// <summary>False if the test has named its databases, and this is none that they can lead to.</summary>
     public bool Has(string name) =>
         _schemas.ContainsKey(Any) || _open.ContainsKey(name) || name == Maintenance

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
 using System.Linq;
+using Testbed.Sim.Faults;
 
 namespace Testbed.Testing.Simulation;
 
@@ -128,5 +129,19 @@ internal sealed class PostgresServer : BridgedServer
         Waits.IsStopped = false;
     }
 
-    protected override void OnRestart() => StartedAtMicroseconds = NowMicroseconds;
+    /// <summary>A server that only has too many clients has not crashed.</summary>
+    protected override void OnRestart()
+    {
+        StartedAtMicroseconds = NowMicroseconds;
+        if (Outage == CallFailure.Throttled)
+        {
+            return;
+        }
+        var gaps = Databases.InUse.SelectMany(static one => one.SkipSequenceValues()).ToList();
+        if (gaps.Count > 0)
+        {
+            Host.Journal.OnAftermath(
+                AtCall.TestNode, $"PostgreSQL's recovery skipped the values {CallWords.Some(gaps)}");
+        }
+    }
 }
