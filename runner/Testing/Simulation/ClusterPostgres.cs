@@ -40,6 +40,7 @@ public static class ClusterPostgres
         var known = BridgedServers.Of(cluster.Scenario.Parts).All.OfType<PostgresServer>()
             .FirstOrDefault(one => one.Address == listen);
         var server = known ?? new PostgresServer(cluster.Machine.Host, listen);
+        cluster.Scenario.Parts.Get(() => cluster.Scenario);    // CaptureChanges adds a service to the run
         return Fiber.AwaitServer(() =>
         {
             if (known is null)

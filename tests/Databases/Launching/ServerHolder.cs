@@ -5,10 +5,16 @@ using Testbed.Testing.Simulation;
 namespace Testbed.Tests.Databases;
 
 /// <summary>The entry point of this assembly. It plays a test process that holds two servers.</summary>
+/// <remarks>With arguments, it repeats a search for a test that compares two processes.</remarks>
 internal static class ServerHolder
 {
-    public static void Main()
+    public static void Main(string[] args)
     {
+        if (args is [nameof(CaptureBugTests), var way, var runs])
+        {
+            Console.Write(CaptureBugTests.PassAndHash(way, int.Parse(runs)));
+            return;
+        }
         using var postgres = PostgresLauncher.Rent(sharedServer: null);
         using var redis = RedisLauncher.Rent(sharedServer: null);
         Console.WriteLine($"{FolderOf(postgres)}\t{FolderOf(redis)}");

@@ -20,6 +20,9 @@ internal sealed class CoverageGaps
     /// <summary>The superusers that have used a PostgreSQL with row-level security.</summary>
     public SortedSet<string> UsersAbovePolicies { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Further lines, such as the settings that a connector ignores.</summary>
+    public SortedSet<string> Notes { get; } = new(StringComparer.Ordinal);
+
     public void OnCall(ServiceCall call)
     {
         if (call is { MayFail: true, Kind: not ServiceCallKind.NextConsume })
@@ -34,6 +37,7 @@ internal sealed class CoverageGaps
     {
         _called.UnionWith(other._called);
         _hit.UnionWith(other._hit);
+        Notes.UnionWith(other.Notes);
         Programs.UnionWith(other.Programs);
         EnteredCatches.UnionWith(other.EnteredCatches);
         UsersAbovePolicies.UnionWith(other.UsersAbovePolicies);

@@ -18,11 +18,21 @@ internal static class KafkaWords
         string Part(object? part, byte[]? bytes, MessageComponentType kind) =>
             part is not (long or double) && known.TryDecode(bytes, new(kind, topic, raw.Headers)) is { } json
                 ? CallWords.Short(json)
-                : CallWords.Data(part, bytes);
+                : CallWords.Data(part, WithoutSchema(bytes));
     }
 
     public static string Failure(Exception error) =>
         error is KafkaException kafka ? Result(kafka.Error) : $"failed with {error.GetType().Name}";
 
     public static string Result(Error error) => error.IsError ? $"failed with {error.Code}" : "";
+
+    /// <summary>Kafka Connect's JSON begins with a schema, which would fill the line.</summary>
+    private static byte[]? WithoutSchema(byte[]? bytes)
+    {
+        var mark = "},\"payload\":"u8;
+        var hasSchema = bytes.AsSpan().StartsWith("{\"schema\":{"u8) && bytes![^1] == '}';
+        return hasSchema && bytes.AsSpan().IndexOf(mark) is > 0 and var at
+            ? bytes![(at + mark.Length)..^1]
+            : bytes;
+    }
 }

@@ -54,7 +54,8 @@ internal sealed class RunTally
     public IEnumerable<string> Notes() => Endings.GroupBy(static one => one.Service)
         .Select(static same => $"{same.Key} was started again after a fault had ended it with "
             + $"{CallWords.Some(same.Select(static one => one.Exception))}.")
-        .Concat(Gaps.Lines());
+        .Concat(Gaps.Lines())
+        .Concat(Gaps.Notes);
 
     public override string ToString() => CallWords.List(
     [

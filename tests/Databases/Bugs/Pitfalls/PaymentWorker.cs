@@ -57,6 +57,8 @@ public sealed class PaymentWorker : IDisposable
         return way switch
         {
             "late-commit" => [Consume(Handlers.BookWithOutbox), jobs.RelayOutbox()],
+            "offset-as-id" or "lsn-as-order" =>
+                [Consume(Handlers.BookWithOutbox), new ChangeReader(way, hasBug).Run(Kafka)],
             "lost-lock" => [Consume(ThenReceipt(Handlers.Enqueue)), jobs.BookAsLeader()],
             "lost-update" => [Consume(ThenReceipt(handlers.LostUpdate))],
             "check-then-insert" => [Consume(ThenReceipt(handlers.CheckThenInsert))],

@@ -19,7 +19,10 @@ internal static class PostgresLauncher
         "shared_buffers=32MB", "timezone=UTC",
 
         // The data need not survive a crash of the real server.
-        "fsync=off", "full_page_writes=off", "wal_level=minimal", "max_wal_senders=0", "wal_init_zero=off",
+        "fsync=off", "full_page_writes=off", "max_wal_senders=0", "wal_init_zero=off",
+
+        // A test calls CaptureChanges when it has its server already.
+        "wal_level=logical", "max_replication_slots=32",
 
         // Background work and parallel plans would change the order of rows.
         "autovacuum=off", "max_parallel_workers_per_gather=0", "jit=off",
@@ -73,13 +76,14 @@ internal static class PostgresLauncher
         return Path.GetDirectoryName(Programs.Choose(servers))!;
     }
 
-    public static PrivateServer Start(string programFolder, string temporaryFolder)
+    public static PrivateServer Start(string programFolder, string temporaryFolder, params string[] settings)
     {
         var folder = PrivateServer.NewFolderPath(temporaryFolder);
         var data = Path.Combine(folder, "data");
         var socket = new UnixDomainSocketEndPoint(Path.Combine(folder, ".s.PGSQL.5432"));
         var address = new ServerAddress(socket, Superuser, Password: "", "postgres", IsPrivate: true);
-        return new(new ServerPlan(Programs.Product, folder, address, Command(programFolder, folder, data))
+        var command = Command(programFolder, folder, data, settings);
+        return new(new ServerPlan(Programs.Product, folder, address, command)
         {
             Preparation =
             [
@@ -92,9 +96,9 @@ internal static class PostgresLauncher
         });
     }
 
-    private static string[] Command(string programFolder, string folder, string data)
+    private static string[] Command(string programFolder, string folder, string data, string[] settings)
     {
-        var options = Settings.Select(static setting => $"--{setting}");
+        var options = Settings.Concat(settings).Select(static setting => $"--{setting}");
         if (OperatingSystem.IsWindows())
         {
             // PostgreSQL refuses the rights of an administrator, and pg_ctl gives them up.

@@ -118,6 +118,7 @@ internal sealed class LockWaits(PostgresServer server)
             }
         }
         _isSettling = false;
+        server.ReadWal();
         _open.ForEach(StartTimers);
         if (hasCommitted)
         {

@@ -17,6 +17,7 @@ internal sealed class PostgresDatabases(RealPostgres real, long startMicrosecond
 
     private readonly Dictionary<string, Schema> _schemas = [];
     private readonly OrderedDictionary<string, PostgresDatabase> _open = [];
+    private readonly List<string> _pinned = [];
 
     /// <summary>True once a program may have created or dropped a database.</summary>
     public bool MayHaveChanged { get; set; }
@@ -42,7 +43,7 @@ internal sealed class PostgresDatabases(RealPostgres real, long startMicrosecond
     }
 
     /// <summary>The names that the test has given.</summary>
-    public IEnumerable<string> Declared => _schemas.Keys;
+    public IEnumerable<string> Declared => _schemas.Keys.Where(static one => one != Any).Concat(_pinned);
 
     /// <summary>The databases that programs can have used, and have not dropped.</summary>
     public IEnumerable<PostgresDatabase> InUse => _open.Where(static one => one.Key != StandIn)
@@ -51,7 +52,7 @@ internal sealed class PostgresDatabases(RealPostgres real, long startMicrosecond
 
     /// <summary>False if the test has named its databases, and this is none that they can lead to.</summary>
     public bool Has(string name) =>
-        _schemas.ContainsKey(Any) || _open.ContainsKey(name) || name == Maintenance
+        (_schemas.ContainsKey(Any) && _pinned is []) || _open.ContainsKey(name) || name == Maintenance
         || (MayHaveChanged && real.IdOf(real.RealName(name)) is not null);
 
     /// <summary>Returns the database, also if a program has dropped it since.</summary>
@@ -78,6 +79,19 @@ internal sealed class PostgresDatabases(RealPostgres real, long startMicrosecond
             schema.Additions.Where(_ => known is null).ToList().ForEach(addition => addition(author));
         }
         return _open[name];
+    }
+
+    /// <summary>
+    /// Opens a database that a connector names. Programs can then use only named databases, because a
+    /// connector for the wrong one would silently publish nothing.
+    /// </summary>
+    public PostgresDatabase Pin(string name)
+    {
+        if (!_schemas.ContainsKey(name))
+        {
+            _pinned.Add(name);
+        }
+        return Open(name);
     }
 
     /// <summary>Runs SQL of the test in the database that the name stands for.</summary>

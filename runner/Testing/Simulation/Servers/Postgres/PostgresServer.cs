@@ -27,6 +27,11 @@ internal sealed class PostgresServer : BridgedServer
 
     public LockWaits Waits { get; }
 
+    public List<IWalReader> Readers { get; } = [];
+
+    /// <summary>How often a fault has ended all sessions.</summary>
+    public int DropCount { get; private set; }
+
     /// <summary>The time of the last start or restart.</summary>
     public long StartedAtMicroseconds { get; private set; }
 
@@ -101,7 +106,14 @@ internal sealed class PostgresServer : BridgedServer
     }
 
     /// <summary>Call after each transaction, which may have sent notifications.</summary>
-    public void Notify() => LoggedIn.ToList().ForEach(static one => one.FetchNotifications());
+    public void Notify()
+    {
+        LoggedIn.ToList().ForEach(static one => one.FetchNotifications());
+        Readers.ForEach(static one => one.Notify());
+    }
+
+    /// <inheritdoc cref="IWalReader.Read"/>
+    public void ReadWal() => Readers.ForEach(static one => one.Read());
 
     public override void Dispose()
     {
@@ -114,6 +126,7 @@ internal sealed class PostgresServer : BridgedServer
         {
             // The real server has failed, and the run has reported that.
         }
+        Readers.ForEach(static one => one.Dispose());
         _databases?.Dispose();
         _real?.Dispose();
     }
@@ -127,6 +140,8 @@ internal sealed class PostgresServer : BridgedServer
         Waits.NewestFirst().Select(static one => one.Session).ToList().ForEach(static one => one.Terminate());
         base.DropConnections();
         Waits.IsStopped = false;
+        DropCount++;
+        Notify();
     }
 
     /// <summary>A server that only has too many clients has not crashed.</summary>

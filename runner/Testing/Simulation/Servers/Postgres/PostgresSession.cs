@@ -188,6 +188,10 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
                 _server.Databases.MayHaveChanged = true;
                 _server.Databases.Dispose();
             }
+            if (statement.ServerWidePart == "DROP DATABASE")
+            {
+                _server.Readers.Find(one => statement.Mentions(one.Database))?.Dispose();
+            }
         }
         if (_server.HasPolicies && batch.Access is not null && !_hasSetRole
             && _server.Real.IsMadeSuperuser(Backend!.User))

@@ -129,6 +129,11 @@ internal sealed class RealPostgres(ServerLease lease, int index) : IDisposable
         return Link(address, settings);
     }
 
+    /// <summary>Opens a session with all rights, which must run no SQL of a program or a test.</summary>
+    public PostgresLink ConnectSuperuser(string database, params IEnumerable<string> settings) => Link(
+        lease.Address with { Database = database },
+        IsShared ? SharedSettings.SelectMany(static one => one.Split('=')).Concat(settings) : settings);
+
     /// <summary>Returns the oid of a database, or null if it does not exist.</summary>
     public string? IdOf(string database) => Control
         .Query($"select oid from pg_database where datname = {SqlRewriter.Literal(database)}")
@@ -218,10 +223,6 @@ internal sealed class RealPostgres(ServerLease lease, int index) : IDisposable
         return reader.ReadToEnd();
     }
 
-    private PostgresLink ConnectSuperuser(string database) => Link(
-        lease.Address with { Database = database },
-        IsShared ? SharedSettings.SelectMany(static one => one.Split('=')) : []);
-
     /// <summary>The role itself must log in, because a superuser's session can regain its rights.</summary>
     private PostgresLink ConnectShared(ServerAddress address, IEnumerable<string> settings)
     {
@@ -306,6 +307,7 @@ internal sealed class RealPostgres(ServerLease lease, int index) : IDisposable
         Drop(NamesLike(".").Except(NamesLike($"{TemplatePattern}|^template[01]$|^{ControlDatabase}$")));
         var roles = Control.Query("select quote_ident(rolname) from pg_roles where oid >= 16384");
         Control.Query(string.Concat(roles.Select(static row => $"drop role {row[0]};"))
+            + "select pg_drop_replication_slot(slot_name) from pg_get_replication_slots();"
             + "alter role all reset all; alter role current_user reset all");
     }
 }

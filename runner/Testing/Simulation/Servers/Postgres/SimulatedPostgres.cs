@@ -11,10 +11,12 @@ namespace Testbed.Testing.Simulation;
 /// </summary>
 public sealed class SimulatedPostgres
 {
-    private readonly PostgresServer _server;
-    private readonly string _name;
+    internal SimulatedPostgres(PostgresServer server, string name) => (Server, Name) = (server, name);
 
-    internal SimulatedPostgres(PostgresServer server, string name) => (_server, _name) = (server, name);
+    internal PostgresServer Server { get; }
+
+    /// <summary>The name that the test has given, or <see cref="PostgresDatabases.Any"/>.</summary>
+    internal string Name { get; }
 
     /// <summary>
     /// Returns the rows of a query. Numbers, booleans, bytes, UUIDs, dates and timestamps have their types of
@@ -47,15 +49,16 @@ public sealed class SimulatedPostgres
     private List<object?[]> Run(PostgresLink link, string prelude, string sql)
     {
         link.Query(prelude);
-        var rows = link.TryQuery(_server.Real.Prepare(SqlText.Of(sql)), out var error);
+        var rows = link.TryQuery(Server.Real.Prepare(SqlText.Of(sql)), out var error);
         var (types, isOpen) = (link.Types, link.Status != BackendTransaction.Idle);
         link.Query(isOpen ? "rollback; reset all" : "reset all");
+        Server.ReadWal();
         if (error is not null || isOpen)
         {
             var reason = error is null ? "It leaves a transaction open."
                 : error.SqlState == PostgresError.LockTimeout.Code
                     ? "A program holds a lock that it needs. Let time pass first."
-                : _server.Real.Explain(error);
+                : Server.Real.Explain(error);
             throw new InvalidOperationException(
                 $"The test's SQL \"{CallWords.Short(sql)}\" has failed. {reason}");
         }
@@ -68,21 +71,21 @@ public sealed class SimulatedPostgres
     private List<object?[]> Run(string sql, bool isWrite)
     {
         ArgumentNullException.ThrowIfNull(sql);
-        Check(_server, SqlText.Of(sql).Statements);
-        var seed = _server.Random("postgres test").Below(int.MaxValue).ToString(CultureInfo.InvariantCulture);
-        var prelude = $"set testbed.now = '{_server.ClockMicroseconds}'; set seed = 0.{seed};"
-            + "set datestyle = iso; set bytea_output = hex;" + _server.SessionsSql();
+        Check(Server, SqlText.Of(sql).Statements);
+        var seed = Server.Random("postgres test").Below(int.MaxValue).ToString(CultureInfo.InvariantCulture);
+        var prelude = $"set testbed.now = '{Server.ClockMicroseconds}'; set seed = 0.{seed};"
+            + "set datestyle = iso; set bytea_output = hex;" + Server.SessionsSql();
         List<string[]> signals = [];
-        var rows = Fiber.AwaitServer(() => _server.Databases.Use(
-            _name,
+        var rows = Fiber.AwaitServer(() => Server.Databases.Use(
+            Name,
             link =>
             {
                 link.Unasked = notice => signals.Add((notice.Field(NoticeField.Message) ?? "").Split(' '));
                 return Run(link, prelude, sql);
             },
             isWrite));
-        signals.ForEach(words => _server.TrySignal(words));
-        _server.After(0, _server.Notify);
+        signals.ForEach(words => Server.TrySignal(words));
+        Server.After(0, Server.Notify);
         return rows;
     }
 }
