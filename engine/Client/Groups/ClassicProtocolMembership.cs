@@ -94,7 +94,7 @@ internal sealed class ClassicProtocolMembership : GroupMembership
         var backoff = Cluster.NewBackoff("client.join-retry");
         while (true)
         {
-            var outcome = await _join.Run(Member, self, Reason);
+            var outcome = await _join.Run(Member, self, Reason, () => round != Round);
             if (round != Round || Cluster.IsClosed)
             {
                 return;

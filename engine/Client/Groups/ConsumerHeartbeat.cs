@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Wire.Messages;
@@ -25,8 +26,9 @@ internal sealed class ConsumerHeartbeat(CoordinatorLink coordinator, GroupOption
     /// <param name="isWhole">
     /// True to send all fields and receive the full assignment; false if the member has no changes to report.
     /// </param>
+    /// <param name="isObsolete">Returns true once the member has left.</param>
     public EngineTask<CoordinatorOutcome<ConsumerGroupHeartbeatResponse>> Send(
-        GroupMember member, bool isWhole)
+        GroupMember member, bool isWhole, Func<bool> isObsolete)
     {
         var request = From(member, member.Generation);
         if (isWhole)
@@ -38,7 +40,7 @@ internal sealed class ConsumerHeartbeat(CoordinatorLink coordinator, GroupOption
             request.TopicPartitions = Owned.Write();
         }
         return coordinator.Send<ConsumerGroupHeartbeatResponse>(
-            request, new RequestOptions(TimeoutMs, VersionMin));
+            request, new RequestOptions(TimeoutMs, VersionMin), isObsolete: isObsolete);
     }
 
     public EngineTask SendLeave(GroupMember member) =>

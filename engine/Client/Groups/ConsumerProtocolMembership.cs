@@ -138,7 +138,7 @@ internal sealed class ConsumerProtocolMembership(
     {
         var isWhole = _needsFull;
         _needsFull = false;
-        var reply = await _heartbeat.Send(Member, isWhole);
+        var reply = await _heartbeat.Send(Member, isWhole, () => round != Round);
         if (round != Round || Cluster.IsClosed)
         {
             return true;

@@ -34,8 +34,13 @@ internal sealed class CoordinatorLink(
         or ErrorCode.UnknownServerError;
 
     /// <summary>Sends a request once. The timeout includes the coordinator lookup.</summary>
+    /// <remarks>
+    /// Lookups end in any order, so a member's join could follow its leave. The request is therefore dropped
+    /// if <paramref name="isObsolete"/> returns true after the lookup.
+    /// </remarks>
     public async EngineTask<CoordinatorOutcome<TResponse>> Send<TResponse>(
-        IRequest request, RequestOptions terms, ConnectionLane lane = ConnectionLane.Prompt)
+        IRequest request, RequestOptions terms, ConnectionLane lane = ConnectionLane.Prompt,
+        Func<bool>? isObsolete = null)
         where TResponse : class, IResponse<TResponse>
     {
         var deadline = cluster.Shard.Now.PlusMs(terms.TimeoutMs);
@@ -44,7 +49,7 @@ internal sealed class CoordinatorLink(
             return new CoordinatorOutcome<TResponse>(error, null, WasSent: false);
         }
         var leftMs = deadline.MsSince(cluster.Shard.Now);
-        if (leftMs <= 0)
+        if (leftMs <= 0 || isObsolete?.Invoke() == true)
         {
             return new CoordinatorOutcome<TResponse>(ErrorCode.RequestTimedOut, null, WasSent: false);
         }

@@ -20,13 +20,15 @@ internal sealed class GroupJoin(
     /// <param name="member">The member id and generation last received from the coordinator.</param>
     /// <param name="self">The subscription to pass to the group leader.</param>
     /// <param name="reason">The reason for joining, which the coordinator logs.</param>
-    public async EngineTask<JoinOutcome> Run(GroupMember member, MemberSubscription self, string reason)
+    /// <param name="isObsolete">Returns true once the member has left.</param>
+    public async EngineTask<JoinOutcome> Run(
+        GroupMember member, MemberSubscription self, string reason, Func<bool> isObsolete)
     {
         // The rebalance may outlast this timeout. The caller then retries, and the coordinator responds to
         // the newer request.
         var terms = new RequestOptions(options.RequestTimeoutMs, JoinVersionMin);
         var response = await coordinator.Send<JoinGroupResponse>(
-            Request(member, self, reason), terms, ConnectionLane.Membership);
+            Request(member, self, reason), terms, ConnectionLane.Membership, isObsolete);
         if (!response.TryResponse(out var joined))
         {
             return JoinOutcome.Failed(member, response.Error);

@@ -91,7 +91,8 @@ internal sealed class ShareHeartbeatSender(ClusterClient cluster, ShareOptions o
             }
 
             (var request, _needsFull) = (NewRequest(_needsFull), false);
-            var reply = await _coordinator.Send<ShareGroupHeartbeatResponse>(request, new(TimeoutMs));
+            var reply = await _coordinator.Send<ShareGroupHeartbeatResponse>(
+                request, new(TimeoutMs), isObsolete: () => round != _round);
             if (round != _round)
             {
                 return;
