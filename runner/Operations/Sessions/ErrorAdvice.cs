@@ -37,8 +37,8 @@ internal static class ErrorAdvice
             "testbed brokers lists the available brokers",
         ErrorCode.RequestTimedOut or ErrorCode.NetworkException =>
             "the broker did not answer in time; see whether it runs, and what testbed health says",
-        ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge =>
-            "larger than the topic's max.message.bytes; raise that or send smaller records",
+        ErrorCode.RecordListTooLarge => TooLarge("segment.bytes"),
+        ErrorCode.MessageTooLarge => TooLarge("max.message.bytes"),
         ErrorCode.UnsupportedCompressionType =>
             "the client or the broker does not support this codec; choose another with --compression-codec",
         ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend =>
@@ -80,4 +80,7 @@ internal static class ErrorAdvice
             "the offset is outside the partition's range",
         _ => null,
     };
+
+    private static string TooLarge(string setting) =>
+        $"larger than the topic's {setting}; raise that or send smaller records";
 }

@@ -1,6 +1,8 @@
 using System.Linq;
+using Testbed.Compression;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
+using Testbed.Node.Replication;
 using Testbed.Tests.Engine.Wire.Records;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -150,6 +152,32 @@ public sealed class ProduceTests
             var result = bench.Ask<ProduceResponse>(client, request, 9).Responses[0].PartitionResponses[0];
             return (result.ErrorCode, result.BaseOffset);
         }
+    }
+
+    [Theory]
+    [InlineData(CompressionCodec.None, "producer", -1, ErrorCode.RecordListTooLarge)]
+    [InlineData(CompressionCodec.Gzip, "uncompressed", -1, ErrorCode.RecordListTooLarge)]
+    [InlineData(CompressionCodec.None, "gzip", -1, ErrorCode.None)]
+    [InlineData(CompressionCodec.None, "producer", 0, ErrorCode.None)]
+    public void A_batch_must_fit_a_segment_as_stored_unless_it_is_restored(
+        CompressionCodec sent, string stored, long expectedEnd, ErrorCode error)
+    {
+        var client = _bench.Connect();
+        _bench.CreateTopic(
+            client, "t", 1, "segment.bytes=1048576", "max.message.bytes=2000000",
+            $"compression.type={stored}");
+        var record = new SampleRecord(_bench.ClientWallMs, "k", new string('x', 1 << 20));
+        var request = _bench.Produce("t", "");
+        var metadata = _bench.Ask<MetadataResponse>(client, new MetadataRequest { Topics = null }, 12);
+        request.TopicData[0].TopicId = metadata.Topics.Single().TopicId;
+        var batch = Batches.Of(RecordBatchOptions.Default with { Codec = sent }, record);
+        request.TopicData[0].PartitionData[0] = expectedEnd < 0
+            ? new() { Records = RecordData.Copied(batch) }
+            : ConditionalAppend.Of(batch, expectedEnd);
+
+        var told = _bench.Ask<ProduceResponse>(client, request, 13).Responses[0].PartitionResponses[0];
+
+        Assert.Equal((error, error == ErrorCode.None ? 1 : 0), (told.ErrorCode, End(client)));
     }
 
     private long End(RawClient client) =>

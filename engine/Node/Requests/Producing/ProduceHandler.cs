@@ -136,7 +136,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
                     : null;
                 var outcome = partition is null
                     ? ProduceOutcome.Refused(error, tooLarge, Offset.None)
-                    : Append(new Attempt(exchange, request.Acks, first), partition, part);
+                    : Append(new(exchange, request.Acks, first, part.ExpectedEnd >= 0), partition, part);
                 pending.AddPartition(part.Index, partition, outcome);
             }
         }
@@ -305,7 +305,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
                 ProduceOutcome.Refused(ErrorCode.NotEnoughReplicas, NoRoom, Offset.None),
             SequenceVerdictKind.Append when !disk.Admits(SpaceUse.Records, records.Length) =>
                 ProduceOutcome.Refused(ErrorCode.KafkaStorageError, DiskFull, StartOf(partition)),
-            SequenceVerdictKind.Append => Write(attempt.Exchange, partition, records, facts),
+            SequenceVerdictKind.Append => Write(attempt, partition, records, facts),
             SequenceVerdictKind.Duplicate => Known(partition, verdict),
             SequenceVerdictKind.OutOfOrder => ProduceOutcome.Refused(
                 ErrorCode.OutOfOrderSequenceNumber, null, StartOf(partition)),
@@ -345,21 +345,29 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
     }
 
     private ProduceOutcome Write(
-        Exchange exchange, Partition partition, Memory<byte> records, in BatchFacts facts)
+        in Attempt attempt, Partition partition, Memory<byte> records, in BatchFacts facts)
     {
+        var exchange = attempt.Exchange;
         AppendedBatch appended;
         if (facts.NeedsReencode)
         {
             var error = BatchReencoder.Reencode(
                 records.Span, facts, partition.Settings.Produce, _unpacked, _packed);
-            if (error != ErrorCode.None)
+            var refusal = error == ErrorCode.None
+                ? SegmentRefusal(attempt, partition, _packed.Length)
+                : ProduceOutcome.Refused(error, null, StartOf(partition));
+            if (refusal is not null)
             {
                 _packed.Release();
-                return ProduceOutcome.Refused(error, null, StartOf(partition));
+                return refusal.Value;
             }
             var packed = _packed.Detach();
             appended = partition.Append(packed.Memory, packed.Lease);
             packed.Release();
+        }
+        else if (SegmentRefusal(attempt, partition, records.Length) is { } refusal)
+        {
+            return refusal;
         }
         else
         {
@@ -378,8 +386,21 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         };
     }
 
-    /// <summary>The values that all batches of one request share.</summary>
-    private readonly record struct Attempt(Exchange Exchange, short Acks, Verification? First);
+    /// <summary>
+    /// Refuses a batch that no segment can hold. A conditional append may pass, because a restore copies
+    /// batches that were accepted under an earlier segment.bytes.
+    /// </summary>
+    private static ProduceOutcome? SegmentRefusal(in Attempt attempt, Partition partition, int sizeBytes) =>
+        partition.Log.Settings.SegmentBytes is var limit && sizeBytes > limit && !attempt.IsConditional
+            ? ProduceOutcome.Refused(
+                ErrorCode.RecordListTooLarge,
+                $"the batch has {sizeBytes} bytes; send smaller batches, or raise segment.bytes from {limit}",
+                Offset.None)
+            : null;
+
+    /// <summary>The values of a request that the append of one batch needs.</summary>
+    private readonly record struct Attempt(
+        Exchange Exchange, short Acks, Verification? First, bool IsConditional);
 }
 
 /// <summary>The result of appending one batch: its offsets [BaseOffset, EndOffset), or an error.</summary>
