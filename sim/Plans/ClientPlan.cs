@@ -22,6 +22,7 @@ namespace Testbed.Sim.Plans;
 [JsonDerivedType(typeof(MoverPlan), "mover")]
 [JsonDerivedType(typeof(TunerPlan), "tuner")]
 [JsonDerivedType(typeof(ReconfigurerPlan), "reconfigurer")]
+[JsonDerivedType(typeof(HoarderPlan), "hoarder")]
 [JsonDerivedType(typeof(ChurnerPlan), "churner")]
 [JsonDerivedType(typeof(ClusterAdminPlan), "cluster-admin")]
 [JsonDerivedType(typeof(QuorumAdminPlan), "quorum-admin")]

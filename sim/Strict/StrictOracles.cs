@@ -80,7 +80,16 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
         _world.Trace.AddStepWatcher(this);
         _world.Network.Hindered = Disturbances.OnHindered;
         _connections = new ConnectionsStayOpen(cluster, Disturbances, _open);
-        _world.Network.Closing = _connections.OnClosing;
+        var counts = new ConnectionsKeepLimits(cluster, Disturbances);
+        _world.Trace.AddOracle(counts);
+        _world.Network.Accepted = counts.OnAccepted;
+        _world.Network.Closing = (closer, connection, reason) =>
+        {
+            if (!counts.IsRefusing)
+            {
+                _connections.OnClosing(closer, connection, reason);
+            }
+        };
         _world.Network.Closing += (_, connection, _) => _errors.OnClosing(connection);
         _limits = new LimitOracles(cluster, Disturbances, _open);
     }

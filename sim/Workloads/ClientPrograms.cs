@@ -79,6 +79,7 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
     {
         CarelessPlan plan => new CarelessClient(Context(shard), plan, cluster.Plan, _identities).Run(),
         SharePlan plan => new ShareClient(Context(shard), plan).Run(cluster.Plan, cluster.Oracles.Shares!),
+        HoarderPlan plan => new HoarderProgram(shard, expected).Run(plan, [.. cluster.Brokers]),
         RawRecordsPlan plan => RawProgram(Context(shard), plan.Topic).Run(plan),
         RegistryUserPlan plan => new RegistryUserProgram(Context(shard), cluster, plan).Run(),
         VersionChangerPlan plan => new VersionChangerProgram(Context(shard), plan).Run(),

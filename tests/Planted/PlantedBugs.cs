@@ -27,7 +27,7 @@ internal static class PlantedBugs
     [
         .. PlantedQuorumBugs.All, .. PlantedReplicationBugs.All, .. PlantedGroupBugs.All,
         .. PlantedCoordinatorBugs.All, .. PlantedStreamsBugs.All, .. PlantedShareBugs.All,
-        .. PlantedTierBugs.All, .. PlantedLimitBugs.All,
+        .. PlantedTierBugs.All, .. PlantedHistoryBugs.All, .. PlantedLimitBugs.All,
         .. PlantedTransactionBugs.All, .. PlantedSecurityBugs.All, .. PlantedRequestBugs.All,
         .. PlantedShardBugs.All, .. PlantedRegistryBugs.All,
         .. PlantedStrictBugs.All, .. PlantedAdminBugs.All,

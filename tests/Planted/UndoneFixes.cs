@@ -45,6 +45,11 @@ internal static class UndoneFixes
                 "Other is { IsFenced: false }",
                 "Other is not null"),
         ]),
+
+        // The leader accepts a batch that no segment can hold.
+        new("batch-above-segment-bytes-accepted", ["settings"], [
+            new("engine/Node/Requests/Producing/ProduceHandler.cs", "sizeBytes > limit", "sizeBytes < 0"),
+        ]),
     ];
 
     /// <summary>Bugs of the simulator, with which it blames a correct broker.</summary>

@@ -39,6 +39,10 @@ internal static class SettingsTakeEffect
                     runs[(header.Producer, header.ProducerEpoch)] = (rules, count);
                     broken ??= count > InFlightMax ? OfContent(replica, batch, rules) : null;
                 }
+                if (terms.Rules is not null && batch.Header.SizeBytes > terms.Settings.SegmentBytes)
+                {
+                    broken = $"its leader's segment.bytes={terms.Settings.SegmentBytes}";
+                }
                 if (broken is not null)
                 {
                     yield return $"the batch at {batch.Base} in segment {segment.Base} breaks {broken}";

@@ -162,7 +162,7 @@ internal static class LogPromiseRows
             "CompactionIsExact"),
         PromiseRow.Oracle(
             "settings",
-            "Stored batches and segments obey the settings that applied when they were written.",
+            "Batches, segments and connections obey the settings that applied when they were added.",
             "SettingsTakeEffect"),
         PromiseRow.Oracle(
             "upkeep",

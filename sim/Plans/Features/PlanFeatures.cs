@@ -93,6 +93,7 @@ internal static class PlanFeatures
 
         // Disks
         new("tiers", OneIn: 5, TierDraw.AddTo) { Marks = TierDraw.Marks },
+        new("small-fetches", OneIn: 2, SettingsDraw.LimitTieredFetches),
         new("metadata-disk", OneIn: 6, DiskFeatures.SeparateMetadata),
         new(FillingDisk.Named, OneIn: 6, DiskFeatures.Filling)
         {
@@ -117,6 +118,10 @@ internal static class PlanFeatures
         {
             Marks = [new("tier-undone-dropped", 500), new("tier-object-copied", 1_000)],
         },
+
+        // These come last, so that their topic gets no tiny uploads, and no fault strands their connections.
+        new("large-batches", OneIn: 3, FullSizeDraw.AddLargeBatches),
+        new("many-connections", OneIn: 12, FullSizeDraw.AddManyConnections),
         new(EventBudget, OneIn: 1, static (plan, _) => plan with { EventsMax = EventsMax }),
     ];
 

@@ -33,6 +33,10 @@ internal sealed record ChurnerPlan : ClientPlan
     /// <summary>Whether the client sends DeleteRecords.</summary>
     public bool Deletes { get; init; }
 
+    /// <summary>Whether the client also sends a few records of more than 1 MiB.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SendsLarge { get; init; }
+
     internal IEnumerable<string> Problems(Plan plan)
     {
         if (new[] { PauseMsMax, RecordsMax, KeysMax }.Any(static number => number is < 1 or > NumberMax)

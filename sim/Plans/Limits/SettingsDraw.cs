@@ -17,6 +17,7 @@ internal static class SettingsDraw
     private const int BrokerReconfigurer = 411;
     private const int ValueCount = 3;
     private const string FetchMinBytes = "replica.fetch.min.bytes";
+    private const string FetchMaxBytes = "fetch.max.bytes";
 
     /// <summary>Gives each node and each topic its own extreme values.</summary>
     public static Plan AddExtremes(Plan plan, Prng random)
@@ -53,6 +54,14 @@ internal static class SettingsDraw
             }),
         ],
     };
+
+    /// <summary>Lets remote and local records compete for the room in a response.</summary>
+    public static Plan LimitTieredFetches(Plan plan, Prng random)
+    {
+        var limit = SettingRanges.OfBrokers(withLossy: false).Where(static it => it.Name == FetchMaxBytes);
+        var nodes = plan.Nodes.Select(node => node with { Settings = Add(node.Settings, limit, random) });
+        return plan.HasStore ? plan with { Nodes = [.. nodes] } : plan;
+    }
 
     /// <summary>Adds clients that change the dynamic settings of brokers and of one topic.</summary>
     public static Plan AddChanges(Plan plan, Prng random)

@@ -12,14 +12,22 @@ internal sealed class ChurnWriter(ClientContext client, ChurnerPlan plan) : IPro
 {
     private const int TimeoutMs = 3_000;
     private const int ValueBytesMax = 100;
+    private const int LargeBytes = 1 << 20;
+    private const int LargeCountMax = 3;
     private const long MsPerKey = 500;
 
     private readonly Prng _random = client.Shard.Random("records");
-    private readonly ProducerOptions _options =
-        new() { Codec = plan.Codec, RequestTimeoutMs = TimeoutMs / 2, DeliveryTimeoutMs = 2 * TimeoutMs };
+    private readonly ProducerOptions _options = new()
+    {
+        Codec = plan.Codec,
+        RequestTimeoutMs = TimeoutMs / 2,
+        DeliveryTimeoutMs = 2 * TimeoutMs,
+        RecordBytesMax = 2 * LargeBytes,
+    };
 
     private Producer? _plain;
     private TransactionalProducer? _transactional;
+    private int _largeCount;
 
     public async EngineTask Send(TopicPartition partition)
     {
@@ -96,7 +104,7 @@ internal sealed class ChurnWriter(ClientContext client, ChurnerPlan plan) : IPro
     private ProducerRecord Record(TopicPartition partition, bool hasKey)
     {
         var key = (client.Expected.Now.MsSince(default) / MsPerKey) + _random.Below(plan.KeysMax);
-        var value = _random.Chance(1, 5) ? null : new byte[_random.Below(ValueBytesMax)];
+        var value = _random.Chance(1, 5) ? null : new byte[NextValueBytes()];
         _random.Fill(value);
         return new(
             partition.Topic, WorkloadRecord.OrNull(hasKey ? Key(key) : null), WorkloadRecord.OrNull(value))
@@ -105,6 +113,13 @@ internal sealed class ChurnWriter(ClientContext client, ChurnerPlan plan) : IPro
             TimestampMs =
                 plan.SkewMs < 0 ? -1 : client.Shard.WallMs + _random.Between(-plan.SkewMs, plan.SkewMs),
         };
+    }
+
+    private int NextValueBytes()
+    {
+        var isLarge = plan.SendsLarge && _largeCount < LargeCountMax && _random.Chance(1, 8);
+        _largeCount += isLarge ? 1 : 0;
+        return (isLarge ? LargeBytes : 0) + _random.Below(ValueBytesMax);
     }
 
     /// <summary>

@@ -172,6 +172,7 @@ internal sealed class SimConnection : IConnection, IWork
         {
             case ConnectionStep.Accept:
                 AttachSink(_accepter!.OnOpened(this, 0));
+                Shard.World.Network.Accepted?.Invoke(Shard, this, _sink!);
                 break;
             case ConnectionStep.Deliver:
                 _isDelivering = false;

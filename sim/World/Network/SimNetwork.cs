@@ -33,6 +33,9 @@ public sealed class SimNetwork
     /// <summary>Called when a machine closes a connection that was open.</summary>
     internal Action<NodeId, SimConnection, CloseReason>? Closing { get; set; }
 
+    /// <summary>Called when a listener has taken a new connection, which it may have closed again.</summary>
+    internal Action<SimShard, SimConnection, IConnectionSink>? Accepted { get; set; }
+
     /// <summary>Returns the machine that relays connections to a real address.</summary>
     internal Func<NetworkAddress, SimNode?>? StandIns { get; set; }
 
