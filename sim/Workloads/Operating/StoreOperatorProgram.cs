@@ -20,9 +20,12 @@ internal sealed class StoreOperatorProgram(ClientContext client, RestoredBackup 
         }
         await client.Shard.Delay(fault.DecisionMs);
         var role = fault.AsCopy ? StoreDecision.Copy : StoreDecision.Original;
-        while (Ledger.Generation == 0)
+        var admin = new FeatureAdmin(client.Cluster);
+
+        // A response may be lost, and the oracles' image stands still after damage to the metadata.
+        while (Ledger.Generation == 0
+            && !(await admin.ContinueInStore(role, ClientPrograms.RequestTimeoutMs)).IsOk)
         {
-            await new FeatureAdmin(client.Cluster).ContinueInStore(role, ClientPrograms.RequestTimeoutMs);
             await client.Shard.Delay(PauseMs);
         }
     }

@@ -22,17 +22,24 @@ internal static class StoreDecision
     {
         if (Problem(draft.Image, request) is { } problem)
         {
-            return new() { ErrorCode = ErrorCode.InvalidRequest, ErrorMessage = problem };
+            return Refusal(problem);
         }
         var ledger = new StoreLedger(draft.Image);
         var left = new StorePlace(TieredTopics.ClusterFolder(draft.Image)!, ledger.Generation);
+        var earlier = string.Join(' ', ledger.Earlier.Prepend(left));
+        if (earlier.Length > Limits.StringMaxBytes)
+        {
+            // No place may be dropped, because a partition's newest manifest can be in any of them.
+            return Refusal($"The metadata has no room for more than its {ledger.Earlier.Count()} decisions "
+                + "about the store. If the cluster has a conflict, copy its topics to a new cluster.");
+        }
 
         // Two clusters from one backup must not choose the same number, even if neither has seen the store.
         var seconds = long.Clamp((shard.WallMs / 1_000) - StartOf2020Seconds, 0, int.MaxValue / 2);
         var highest = int.Max(left.Generation, ledger.LastConflict?.Highest ?? 0);
         var generation = long.Max(highest + 1, seconds);
         StoreLedger.Set(draft, StoreLedger.GenerationKey, $"{generation}");
-        StoreLedger.Set(draft, StoreLedger.EarlierKey, string.Join(' ', ledger.Earlier.Prepend(left)));
+        StoreLedger.Set(draft, StoreLedger.EarlierKey, earlier);
         if (request.StoreRole == Copy)
         {
             TieredTopics.NameClusterFolder(draft, shard.Random("store-folder").Next() ^ (ulong)generation);
@@ -40,6 +47,9 @@ internal static class StoreDecision
         Invariant.Assert(!new StoreLedger(draft.Image).HasConflict);
         return new() { ErrorMessage = null, StoreFolder = TieredTopics.ClusterFolder(draft.Image)! };
     }
+
+    private static UpdateFeaturesResponse Refusal(string problem) =>
+        new() { ErrorCode = ErrorCode.InvalidRequest, ErrorMessage = problem };
 
     private static string? Problem(MetadataImage image, UpdateFeaturesRequest request)
     {

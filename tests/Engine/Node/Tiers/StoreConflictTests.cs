@@ -2,6 +2,7 @@ using System.Linq;
 using Testbed.Node.Controller;
 using Testbed.Sim;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 using Xunit;
 
 namespace Testbed.Tests.Engine.Node.Tiers;
@@ -207,6 +208,23 @@ public sealed class StoreConflictTests
 
         Assert.Null(Assert.Single(_original.Node.Node.Tiers.Leaders).Served);
         Assert.Empty(_original.Troubles);
+    }
+
+    [Fact]
+    public void A_decision_that_the_metadata_cannot_hold_is_refused()
+    {
+        var (node, request) = (_original.Node, new UpdateFeaturesRequest { StoreRole = StoreDecision.Copy });
+        var connection = node.Connect();
+        _original.BreakStore(StoreEffect.Slow, delayMsMax: 5_000);    // saves a takeover for each decision
+
+        var refusal = Enumerable.Range(0, 1_000)
+            .Select(_ => node.Ask<UpdateFeaturesResponse>(connection, request, 2))
+            .First(static it => it.ErrorCode != ErrorCode.None);
+
+        var count = new StoreLedger(node.Node.Metadata.Image).Earlier.Count();
+        Assert.InRange(count, 600, 999);
+        Assert.Contains($"no room for more than its {count} decisions", refusal.ErrorMessage);
+        Assert.Equal(ErrorCode.None, node.Write(TieredBench.Topic, "a"));
     }
 
     [Fact]
