@@ -91,7 +91,7 @@ internal static class PlantedLimitBugs
 
         // After its first snapshot, a node takes one for each batch.
         new("snapshot-for-each-batch", ["too-early"], [
-            new(Schedule, "_bytesBefore = _quorum.CommittedBytes;", ""),
+            new(Schedule, ">= _bytesMax;", ">= (_bytesBefore > 0 ? 1 : _bytesMax);"),
         ]),
 
         // The distance between snapshots grows with each one.

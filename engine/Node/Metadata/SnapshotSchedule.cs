@@ -18,6 +18,8 @@ internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
     private readonly long _bytesMax;
     private readonly long _intervalMs;
     private long _bytesBefore;    // committed bytes when the last snapshot was requested
+    private bool _isIntervalOver;
+    private bool _isWriting;
 
     /// <param name="shard">Provides the timer.</param>
     /// <param name="metadata">Provides the metadata image to save.</param>
@@ -36,20 +38,17 @@ internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
         SetTimer();
     }
 
-    public void OnChanged(IReadOnlyCollection<Uuid> topics)
-    {
-        if (_quorum.CommittedBytes - _bytesBefore >= _bytesMax)
-        {
-            Take();
-        }
-    }
+    private bool IsDue => _isIntervalOver || _quorum.CommittedBytes - _bytesBefore >= _bytesMax;
+
+    /// <summary>False if the image lacks the latest batches, which a snapshot would claim.</summary>
+    private bool IsImageWhole => _metadata.Problem is null && !_metadata.Transaction.IsOpen;
+
+    public void OnChanged(IReadOnlyCollection<Uuid> topics) => TakeIfDue();
 
     void IWork.Run(long token)
     {
-        if (_quorum.CommittedBytes > _bytesBefore)
-        {
-            Take();
-        }
+        _isIntervalOver = _quorum.CommittedBytes > _bytesBefore;
+        TakeIfDue();
         SetTimer();
     }
 
@@ -61,14 +60,21 @@ internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
         }
     }
 
-    private void Take()
+    private void TakeIfDue()
     {
-        if (_metadata.Problem is not null || _metadata.Transaction.IsOpen)
+        if (IsDue && IsImageWhole && !_isWriting)
         {
-            return;    // the image lacks the latest batches, but the snapshot would claim them
+            _ = Take();
         }
+    }
+
+    private async EngineTask Take()
+    {
         _bytesBefore = _quorum.CommittedBytes;
+        (_isIntervalOver, _isWriting) = (false, true);
         var records = ImageRecords.Of(_metadata.Image).ToList();
-        _ = _quorum.TakeSnapshot(records, MetadataVersions.Fit(records, _metadata.Image));
+        await _quorum.TakeSnapshot(records, MetadataVersions.Fit(records, _metadata.Image));
+        _isWriting = false;
+        TakeIfDue();    // an idle cluster has no later change that would start it
     }
 }

@@ -13,7 +13,6 @@ internal sealed class CommittedLog(
     private (LeaderEpoch Epoch, NodeId Leader) _told = (LeaderEpoch.None, NodeId.None);
     private ChangeRole? _ownEpoch;           // an election this node won that is not reported yet
     private bool _isReading;
-    private bool _isPaused;
 
     /// <summary>
     /// The end offset and epoch of the last batch or snapshot delivered to the listener. A snapshot taken now
@@ -26,6 +25,8 @@ internal sealed class CommittedLog(
 
     /// <summary>The total size of the batches delivered to the listener since this process started.</summary>
     public long DeliveredBytes { get; private set; }
+
+    public bool IsPaused { get; private set; }
 
     public void OnSnapshot(MetadataSnapshot snapshot)
     {
@@ -46,11 +47,11 @@ internal sealed class CommittedLog(
     /// <summary>
     /// Stops reading until <see cref="Resume"/>, because a snapshot is about to empty the log.
     /// </summary>
-    public void Pause() => _isPaused = true;
+    public void Pause() => IsPaused = true;
 
     public void Resume()
     {
-        _isPaused = false;
+        IsPaused = false;
         OnCommitted(_end);
     }
 
@@ -67,11 +68,11 @@ internal sealed class CommittedLog(
 
     private async EngineTask TellCommitted()
     {
-        while (Delivered.End < _end && !_isPaused)
+        while (Delivered.End < _end && !IsPaused)
         {
             var start = Delivered.End;
             var batches = await log.Read(start, _end);
-            if (start != Delivered.End || _isPaused)
+            if (start != Delivered.End || IsPaused)
             {
                 continue;    // a snapshot replaced the log during the read
             }
@@ -107,7 +108,7 @@ internal sealed class CommittedLog(
         var before = Delivered;
         shard.Trace.Mark("quorum.delivery-paused");
         await shard.Yield();
-        return Delivered == before && !_isPaused;
+        return Delivered == before && !IsPaused;
     }
 
     private void TellOwnEpoch()

@@ -201,7 +201,7 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
     /// <summary>
     /// Writes a snapshot, so that older log segments can be deleted. <paramref name="records"/> must rebuild
     /// all metadata up to the last batch delivered to the listener. Returns false if there is nothing new,
-    /// another snapshot is being written, or the write fails.
+    /// another snapshot is being written or installed, the node has stopped, or the write fails.
     /// </summary>
     public EngineTask<bool> TakeSnapshot(IReadOnlyList<IMetadataRecord> records) =>
         TakeSnapshot(records, _settings.VersionOf);
@@ -212,11 +212,12 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
         var last = _core.Log.Snapshot;
         var voters = _core.VotersAt(_committed.Delivered.End);
         var snapshot = new MetadataSnapshot(_committed.Delivered, records, voters.IsDynamic ? voters : null);
-        if (_isTakingSnapshot || snapshot.Id.End <= last.End)
+        if (_isTakingSnapshot || _isStopped || _committed.IsPaused || snapshot.Id.End <= last.End)
         {
             return false;
         }
         _isTakingSnapshot = true;
+        _shard.Trace.Mark("quorum-snapshot-begun");
         var isTaken = await _snapshots.Take(snapshot, last, versionOf);
         _isTakingSnapshot = false;
         _shard.Trace.Mark("quorum-snapshot-taken");

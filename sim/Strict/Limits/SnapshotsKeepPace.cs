@@ -26,7 +26,7 @@ internal sealed class SnapshotsKeepPace(Cluster cluster, Disturbances disturbanc
 
     public void OnMark(NodeId node, string name)
     {
-        if (name != "quorum-snapshot-taken"
+        if (name != "quorum-snapshot-begun"
             || cluster.Machine(node.Value) is not { Running.Quorum: { } quorum } machine)
         {
             return;

@@ -60,6 +60,18 @@ public sealed class MetadataSnapshotTests
         CatchesUp();
     }
 
+    [Fact]
+    public void A_snapshot_that_falls_due_during_another_follows_it()
+    {
+        HoldOwnSnapshot();
+        CreateTopics();
+        var end = Metadata.Image.AppliedEnd.Value;
+
+        _bench.World.RunForMs(HeldRequest.HoldMs);
+
+        Assert.Contains(Snapshots(), path => path.Contains($"{end:D20}-"));
+    }
+
     /// <summary>After a restart, the node applies its committed batches one by one.</summary>
     [Theory]
     [InlineData(2)]
