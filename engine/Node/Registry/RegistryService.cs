@@ -99,6 +99,7 @@ internal sealed class RegistryService
     {
         var problem = "too many requests are waiting";
         long? doubtfulEnd = null;    // where an earlier attempt may have been stored
+        var race = new DoublingPause(RacePauseMsMax, 2 * RetryMs);
         while (Shard.Now < call.Deadline && !_links.IsStopped)
         {
             var decision = await Decide(call);
@@ -128,8 +129,12 @@ internal sealed class RegistryService
             }
             Shard.Trace.Mark(failure.IsLostRace ? "registry-race-lost" : "registry-write-retried");
             doubtfulEnd ??= failure.MayBeStored ? view.End : null;
-            await Shard.Delay(failure.IsLostRace ? Shard.Random(Topic).Between(1, RacePauseMsMax) : RetryMs);
+            await Shard.Delay(failure.IsLostRace ? Shard.Random(Topic).Between(1, race.NextMs()) : RetryMs);
             await _reader.CatchUp(call.Deadline);
+            if (_reader.View.End > view.End)
+            {
+                race.Reset();    // until the winner's batch is committed, each attempt must lose
+            }
             problem = _reader.Problem ?? failure.Problem;
         }
         var doubt = doubtfulEnd is null ? "" : ". The change may still take effect";
