@@ -1,6 +1,6 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Node.Controller;
@@ -39,10 +39,9 @@ internal sealed class MajorityRecovers(Cluster cluster, List<int> lost)
     private bool IsNewcomer(NodeId voter)
     {
         var file = StoredLogLocation.Find(cluster.World.Node(voter), MetadataQuorum.Directory)
-            ?.Directory.Live.GetValueOrDefault("quorum-state") as FileNode;
-        var bytes = new byte[file?.Length ?? 0];
-        file?.Read(0, bytes);
-        return file is null || bytes.AsSpan().IndexOf("isNewcomer"u8) >= 0;
+            ?.Directory.Live.GetValueOrDefault(QuorumStateText.FileName) as FileNode;
+        return file is null
+            || QuorumStateText.TryParse(Encoding.UTF8.GetString(file.ReadAll())) is { IsNewcomer: true };
     }
 
     private string? OfNode(BrokerMachine machine, MetadataImage image)

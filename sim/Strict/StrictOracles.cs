@@ -205,8 +205,8 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
             _failover.Look();
             _leaders.Look();
             _reserves.Look();
-            _limits.Look();
         }
+        _limits.Look();
         _decisions.Look();
         _voters.Look();
         _quorum.Look();

@@ -91,9 +91,9 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     public bool IsClosed { get; private set; }
 
-    private PartialRequests.Share Share => field ??= new(this);
+    public bool IsMuted => _mute is { IsOn: true };
 
-    private bool IsMuted => _mute is { IsOn: true };
+    private PartialRequests.Share Share => field ??= new(this);
 
     private bool IsMoving => _mover is { IsMoving: true };
 

@@ -62,11 +62,11 @@ internal static class FetchPromiseRows
         PromiseRow.Oracle(
             "too-early",
             "No fetch, timeout, idle connection or metadata snapshot ends its wait early.",
-            "FetchesWait, TimeoutsAreKept, SnapshotsKeepPace"),
+            "FetchesWait, TimeoutsAreKept, ConnectionsKeepTime, RegistryKeepsTime, SnapshotsKeepPace"),
         PromiseRow.Oracle(
             "too-late",
-            "A fetch ends at MinBytes, a Produce request at its timeout, and due snapshots are taken.",
-            "FetchesWait, TimeoutsAreKept, SnapshotsKeepPace"),
+            "A fetch ends at MinBytes, another wait at its timeout, and due snapshots are taken.",
+            "FetchesWait, TimeoutsAreKept, ConnectionsKeepTime, RegistryKeepsTime, SnapshotsKeepPace"),
         PromiseRow.Oracle(
             "busy-loop",
             "No node or client repeats a request or a compaction without progress and without a backoff.",

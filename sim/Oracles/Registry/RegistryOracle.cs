@@ -77,6 +77,11 @@ internal sealed class RegistryOracle(World world, LogAudit audit, bool losesTomb
             {
                 Fail(ResponsePromise, node, $"{call} gets {response.Status} {response.Body}, {problem}");
             }
+            if (IsOn && !broker.IsStopping)
+            {
+                RegistryKeepsTime.Check(
+                    world.Node(node), call, response, arrivedAt, _history.Steps[known].State);
+            }
         };
     }
 
@@ -120,7 +125,7 @@ internal sealed class RegistryOracle(World world, LogAudit audit, bool losesTomb
     private string? Judge(RegistryCall call, RegistryResponse response, int oldest)
     {
         var error = RegistryVerdict.ErrorOf(response);
-        if (error is not null && response.Body.Contains("may still take effect", StringComparison.Ordinal))
+        if (RegistryVerdict.IsInDoubt(response))
         {
             return null;
         }

@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -13,6 +14,9 @@ internal sealed record RegistryVerdict(RestError? Error, JsonNode? Body, ModelRe
 {
     /// <summary>Whether a broker may also give this response during an outage of the topic.</summary>
     public bool MayBeStale { get; init; }
+
+    public static bool IsInDoubt(RegistryResponse response) =>
+        response.Status >= 300 && response.Body.Contains("may still take effect", StringComparison.Ordinal);
 
     public static RestError? ErrorOf(RegistryResponse response) =>
         response.Status < 300 ? null : (RestError)(int)JsonNode.Parse(response.Body)!["error_code"]!;

@@ -95,6 +95,10 @@ internal static class PacedDraw
         {
             return plan with { Faults = [], DurationMs = durationMs ?? AfterFaultMs };
         }
+        if (durationMs is null && plan.Features!.Contains("lagging-followers") && random.Chance(2, 3))
+        {
+            return WithLaggingFollower(plan, atMs, random);
+        }
         var drawn = plan.Faults
             .Where(it => IsSingle(it) && LastingMs(it) <= LastingMsMax)
             .Where(it => it.Nodes.All(plan.MachineIds.Contains))
@@ -107,6 +111,24 @@ internal static class PacedDraw
             atMs += LastingMs(fault) + AfterFaultMs;
         }
         return plan with { Faults = faults, DurationMs = durationMs ?? atMs };
+    }
+
+    /// <summary>Cuts off a broker for so long that the leaders must react, but the controller not.</summary>
+    private static Plan WithLaggingFollower(Plan plan, long atMs, Prng random)
+    {
+        var broker = random.Shuffled(plan.Nodes.Where(static it => it.IsBroker))[0].Id;
+        var nodes = plan.Nodes.Select(static it => it with
+        {
+            Settings = it.Settings
+                .SetItem("replica.lag.time.max.ms", "1500")
+                .SetItem("broker.session.timeout.ms", "9000"),
+        });
+        return plan with
+        {
+            Nodes = [.. nodes],
+            Faults = [new NetworkPartition([broker], LastingMsMax) { Id = 1, AtMs = atMs }],
+            DurationMs = atMs + LastingMsMax + AfterFaultMs,
+        };
     }
 
     /// <summary>Lasts long enough for the other nodes to react.</summary>

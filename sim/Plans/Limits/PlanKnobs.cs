@@ -12,17 +12,13 @@ internal static class PlanKnobs
     public static Knobs Of(Plan plan) => new(plan.Knobs is null ? new UsualKnobChoice() : new Choice(plan));
 
     /// <summary>
-    /// Resets the knobs that only split work into more steps, so that they cannot delay a recovery. The
-    /// others shape stored data or work in progress, and must not change while a node runs.
+    /// Resets the knobs that only say how many whole jobs run together. A limit in bytes stays, because a
+    /// batch that does not fit it can cause a hang, which the reset would end.
     /// </summary>
     public static Knobs AtUsualPace(Plan plan)
     {
         string[] slowing =
-        [
-            nameof(Knobs.BatchesPerWrite), nameof(Knobs.BytesPerWrite), nameof(Knobs.SegmentWalkBytes),
-            nameof(Knobs.FileCopyBytes), nameof(Knobs.LogsOpenedAtOnce), nameof(Knobs.LogsFlushedAtOnce),
-            nameof(Knobs.SnapshotChunkBytes), nameof(Knobs.CoordinatorReadBytes),
-        ];
+            [nameof(Knobs.BatchesPerWrite), nameof(Knobs.LogsOpenedAtOnce), nameof(Knobs.LogsFlushedAtOnce)];
         return Of(KeepOnly(plan, Declared(plan).Keys.Except(slowing.Select(NameOf))));
     }
 

@@ -26,8 +26,12 @@ internal sealed record ServedCall(
     /// <summary>For each partition of a Produce request: how the node led it at the start.</summary>
     public List<Lead?>? Leads { get; set; }
 
-    public bool IsOver =>
-        Exchange.IsCompleted || Exchange.IsAbandoned || Server.Node.Shard?.Incarnation != _incarnation;
+    /// <summary>For a consumer's fetch: whether consumer_byte_rate applied to it at the start.</summary>
+    public bool HasQuota { get; set; }
+
+    public bool HasProcessEnded => Server.Node.Shard?.Incarnation != _incarnation;
+
+    public bool IsOver => Exchange.IsCompleted || Exchange.IsAbandoned || HasProcessEnded;
 
     public override string ToString() => $"{Api} of machine {Sender}";
 }

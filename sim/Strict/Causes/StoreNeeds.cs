@@ -29,9 +29,14 @@ internal static class StoreNeeds
     public static bool MissesDiscarded(Cluster cluster, ServedCall call, Refusal refusal) =>
         call.Server.Running is { } node && node.Tiers.Leaders.Any(leader => leader.Reads.Damage is not null
             && refusal.MayConcern(leader.Partition)
-            && (HasLaterLeader(cluster, leader.Partition)
+            && (HasLaterLeader(cluster.Oracles, leader.Partition)
                 || TieredTopics.FolderName(cluster.Oracles.NewestMetadata, leader.Partition.TopicId)
                     != TieredTopics.FolderName(node.Metadata.Image, leader.Partition.TopicId)));
+
+    /// <summary>Whether the store has shown a leader its successor before the metadata has.</summary>
+    public static bool KnowsSuccessor(BrokerMachine server, Partition replica) =>
+        server.Running!.Tiers.Leaders.Any(it => it.Partition == replica && it.Manifests.IsDeposed)
+        && HasLaterLeader(server.Oracles, replica);
 
     /// <summary>Whether a consumer asks a follower for records that only the leader can read.</summary>
     public static bool IsBelowFollower(ServedCall call, Refusal refusal) =>
@@ -39,8 +44,8 @@ internal static class StoreNeeds
         && node.Partitions.All.Any(it => refusal.MayConcern(it) && !it.IsLeader && it.Log.Settings.IsTiered
             && it.Log.StartOffset.Value > 0);
 
-    private static bool HasLaterLeader(Cluster cluster, Partition replica) =>
-        ImageFacts.Find(cluster.Oracles.NewestMetadata.Topic(replica.Name.Topic), replica.Name.Partition)
+    private static bool HasLaterLeader(OracleSet oracles, Partition replica) =>
+        ImageFacts.Find(oracles.NewestMetadata.Topic(replica.Name.Topic), replica.Name.Partition)
             ?.LeaderEpoch > replica.Epoch;
 
     private static IEnumerable<string> TopicsOf(IRequest sent) => sent switch

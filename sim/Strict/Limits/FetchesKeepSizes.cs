@@ -1,5 +1,3 @@
-using System;
-using System.Buffers.Binary;
 using System.Linq;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
@@ -14,7 +12,6 @@ namespace Testbed.Sim.Oracles;
 internal static class FetchesKeepSizes
 {
     private const int MiB = 1024 * 1024;
-    private const int LengthEnd = 12;    // a batch begins with its offset and the length of the rest
 
     public static long LimitOf(ServedCall call, int maxBytes) =>
         long.Min(maxBytes, call.Server.Setting("fetch.max.bytes", 55 * MiB));
@@ -72,15 +69,9 @@ internal static class FetchesKeepSizes
 
     private static bool IsOneBatch(RecordData records)
     {
-        Span<byte> head = stackalloc byte[LengthEnd];
-        if (records.IsFile)
-        {
-            ((SimFile)records.Range.File).Node.Read(records.Range.Offset, head);
-        }
-        else
-        {
-            records.Memory.Span[..LengthEnd].CopyTo(head);
-        }
-        return records.SizeBytes == LengthEnd + BinaryPrimitives.ReadInt32BigEndian(head[sizeof(long)..]);
+        var first = records.IsFile
+            ? BatchHeader.At(((SimFile)records.Range.File).Node, records.Range.Offset)
+            : BatchHeader.Read(records.Memory.Span);
+        return records.SizeBytes == first?.SizeBytes;
     }
 }

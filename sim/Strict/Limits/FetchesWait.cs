@@ -17,9 +17,9 @@ internal sealed class FetchesWait : IOracle
     private const int QuorumWaitMs = 500;
 
     private readonly Dictionary<NodeId, Instant> _roleChangedAt = [];
-    private readonly HashSet<NodeId> _deleting = [];    // the nodes that get DeleteRecords
+    private readonly List<ServedCall> _deletions = [];    // DeleteRecords goes on after its client has left
+    private readonly Dictionary<NodeId, Instant> _deletedAt = [];
     private readonly Dictionary<(NodeId Leader, int Replica), ServedCall> _lastOfQuorum = [];
-    private bool _hasQuotas;
 
     AppendEvents IOracle.Reads => AppendEvents.None;
 
@@ -53,10 +53,11 @@ internal sealed class FetchesWait : IOracle
 
     public void OnRequest(ServedCall call)
     {
-        _hasQuotas |= call.Server.Running?.Metadata.Image.Quotas.IsEmpty == false;
+        NoteDeletions();
+        call.HasQuota = HasQuota(call);
         if (call.Api == ApiKey.DeleteRecords)
         {
-            _deleting.Add(call.Node);
+            _deletions.Add(call);
         }
         if (call is { Request: FetchRequest request, Exchange.Policy.IsOfController: true })
         {
@@ -70,7 +71,7 @@ internal sealed class FetchesWait : IOracle
             && call.WaitedMsAtMost() < request.MaxWaitMs)
         {
             var mustWait = call.Fetching() is { } fetch
-                ? MustWait(call, request, fetch)
+                ? IsShort(call, request, fetch) && call.Judges(LimitChecks.TooEarly, ExcuseFor(call, fetch))
                 : MustWaitInQuorum(call, request, (FetchResponse)response);
             call.Check(LimitChecks.TooEarly, !mustWait ? null : $"ends after {call.WaitedMsAtMost()} ms "
                 + $"without MinBytes {request.MinBytes}, although MaxWaitMs is {request.MaxWaitMs}");
@@ -95,34 +96,52 @@ internal sealed class FetchesWait : IOracle
                 : null;
     }
 
-    private bool MustWait(ServedCall call, FetchRequest request, FetchContext fetch)
+    private static bool HasQuota(ServedCall call) =>
+        call is { Request: FetchRequest request, Server.Running.Metadata.Image.Quotas: var quotas }
+        && !quotas.IsEmpty && FollowerOf(request) < 0
+        && call.Exchange.Access.Who?.Principal.Split(':')[^1] is { } user
+        && QuotaRules.Find(quotas, QuotaRules.Fetched, user, call.Exchange.Head.ClientId ?? "") is not null;
+
+    /// <summary>Whether a leader has fewer bytes than the fetch wants, and nothing else to tell.</summary>
+    private static bool IsShort(ServedCall call, FetchRequest request, FetchContext fetch)
     {
         var wanted = long.Min(request.MinBytes, FetchesKeepSizes.LimitOf(call, request.MaxBytes));
-        var sent = 0L;
-        foreach (var part in fetch.Parts)
-        {
-            if (!WaitsOnlyForBytes(call, part, FollowerOf(request) >= 0))
-            {
-                return false;
-            }
-            sent += part.Records.SizeBytes;
-        }
-        return sent < wanted && fetch.Parts.Count > 0 && (FollowerOf(request) >= 0 || !_hasQuotas)
+        return fetch.Parts.Count > 0 && fetch.Parts.TrueForAll(WaitsOnlyForBytes)
+            && fetch.Parts.Sum(static it => (long)it.Records.SizeBytes) < wanted
             && HasFewer(call, fetch, wanted);
     }
 
     private static bool HasFewer(ServedCall call, FetchContext fetch, long wanted) =>
         fetch.Parts.Sum(it => ActiveBytes(call, it) ?? wanted) < wanted;
 
+    private static bool WaitsOnlyForBytes(FetchPart part) => part
+        is { Diverging: null, PreferredReplica: < 0, Partition: { Leading: not null, IsRemoved: false } };
+
+    private static bool IsBeforeEpoch(FetchPart part) =>
+        part.Partition!.Leading!.EpochStart.Value is > 0 and var start && part.Spec.FetchOffset <= start;
+
     /// <summary>
     /// A follower must also learn of deleted records at once. It may have records of an earlier epoch that
     /// its new leader is still writing, and each write wakes it.
     /// </summary>
-    private bool WaitsOnlyForBytes(ServedCall call, FetchPart part, bool isFollower) =>
-        part is { Diverging: null, PreferredReplica: < 0, Partition: { Leading: { } leading } replica }
-        && !replica.IsRemoved && _roleChangedAt.GetValueOrDefault(call.Node) < call.BeganAt
-        && (!isFollower || (!_deleting.Contains(call.Node)
-            && (leading.EpochStart == Offset.Zero || part.Spec.FetchOffset > leading.EpochStart.Value)));
+    private Excuse ExcuseFor(ServedCall call, FetchContext fetch)
+    {
+        NoteDeletions();
+        var isWoken = FollowerOf((FetchRequest)call.Request) >= 0
+            && (_deletedAt.GetValueOrDefault(call.Node) >= call.BeganAt || fetch.Parts.Exists(IsBeforeEpoch));
+        return Excuse.Change.If(isWoken || _roleChangedAt.GetValueOrDefault(call.Node) >= call.BeganAt)
+            .Or(Excuse.Setting.If(call.HasQuota));
+    }
+
+    private void NoteDeletions()
+    {
+        _deletions.RemoveAll(static it => it.HasProcessEnded);
+        foreach (var deletion in _deletions)
+        {
+            _deletedAt[deletion.Node] = deletion.World().Now;
+        }
+        _deletions.RemoveAll(static it => it.Exchange.IsCompleted);
+    }
 
     /// <summary>A replica's next fetch ends its earlier one.</summary>
     private bool MustWaitInQuorum(ServedCall call, FetchRequest request, FetchResponse response) =>

@@ -1,4 +1,5 @@
 using System.Linq;
+using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Node.Requests.Fetching;
 
@@ -13,6 +14,9 @@ internal static class LimitChecks
     public const string Slots = "session-slots";
     public const string BusyLoop = "busy-loop";
 
+    /// <summary>A timer has had its effect so soon after its time, unless the process is paused.</summary>
+    public const long WakeMs = 100;
+
     public static World World(this ServedCall call) => call.Server.Node.Shard!.World;
 
     /// <summary>Returns null unless the call is a fetch that reads the partitions of a broker.</summary>
@@ -21,6 +25,14 @@ internal static class LimitChecks
 
     public static long WaitedMsAtMost(this ServedCall call) =>
         NodeClock.MsAtMost(call.World().Now.MsSince(call.BeganAt));
+
+    public static bool Judges(this ServedCall call, string promise, Excuse excuse) =>
+        call.World().Promises.Judges(promise, excuse);
+
+    /// <summary>Whether the node has run without a pause for so long that such waits are over.</summary>
+    public static bool HasOutlasted(this SimNode node, Instant since, long waitsMs) =>
+        node.Shard!.World.Now.MsSince(Instant.Max(since, node.PausedUntil))
+            > NodeClock.MsAtMost(waitsMs) + WakeMs;
 
     /// <summary>Counts an occasion, and fails the run unless the problem is null.</summary>
     public static void Check(this ServedCall call, string promise, string? problem)

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Node.Requests.Fetching;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -12,6 +13,7 @@ internal sealed class LimitOracles
     private readonly Cluster _cluster;
     private readonly FetchesWait _waits = new();
     private readonly TimeoutsAreKept _timeouts;
+    private readonly ConnectionsKeepTime _connections;
     private readonly SessionsKeepSlots _sessions = new();
     private readonly RequestsAreBounded _requests;
     private readonly SnapshotsKeepPace _snapshots;
@@ -21,16 +23,18 @@ internal sealed class LimitOracles
     {
         (_cluster, _open) = (cluster, open);
         _timeouts = new TimeoutsAreKept(cluster, disturbances);
+        _connections = new ConnectionsKeepTime(cluster, disturbances);
         _requests = new RequestsAreBounded(cluster, disturbances);
         _snapshots = new SnapshotsKeepPace(cluster, disturbances);
         cluster.World.Trace.AddOracle(_waits);
         cluster.World.Trace.AddOracle(_requests);
-        cluster.World.Network.Closing += _timeouts.OnClosing;
+        cluster.World.Network.Closing += _connections.OnClosing;
     }
 
     public void OnRequest(ServedCall call)
     {
         _waits.OnRequest(call);
+        _connections.OnRequest(call);
         _sessions.OnRequest(call);
         _requests.OnRequest(call);
         if (call.Request is FetchRequest { ReplicaState.ReplicaId: >= 0 } fetch
@@ -43,14 +47,19 @@ internal sealed class LimitOracles
     public void OnResponse(ServedCall call, IResponse response)
     {
         _requests.OnResponse(call);
-        if (_cluster.World.Damage.IsAny)
-        {
-            return;
-        }
-        _timeouts.OnResponse(call);
-        _waits.OnResponse(call, response);
+        TimeoutsAreKept.OnResponse(call);
+        _connections.OnResponse(call, response);
         _sessions.OnResponse(call, response);
-        FetchesKeepSizes.Check(call, response);
+        if (ReadsDamage(call))
+        {
+            _cluster.World.Promises.Count(
+                [LimitChecks.TooEarly, LimitChecks.TooLate, LimitChecks.Size], Excuse.Damage);
+        }
+        else
+        {
+            _waits.OnResponse(call, response);
+            FetchesKeepSizes.Check(call, response);
+        }
         DelayedFetchesAreTrue.Check(call, response);
     }
 
@@ -60,9 +69,20 @@ internal sealed class LimitOracles
     {
         foreach (var call in _open)
         {
-            FetchesWait.Look(call);
+            if (!ReadsDamage(call))
+            {
+                FetchesWait.Look(call);
+            }
             _timeouts.Look(call);
         }
+        _connections.Look();
         _snapshots.Look();
     }
+
+    /// <summary>A damaged segment does not tell the sizes of its batches.</summary>
+    private bool ReadsDamage(ServedCall call) => _cluster.World.Damage.IsAny
+        && (call.Fetching()?.Parts.Exists(IsDamaged) ?? call.Api == ApiKey.ShareFetch);
+
+    private bool IsDamaged(FetchPart part) =>
+        part.Partition is { } replica && _cluster.World.Damage.ExcuseFor(replica.Name) != Excuse.None;
 }

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Models.Histories;
+using Testbed.Node.Registry;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -28,9 +29,11 @@ internal sealed class RequestsAreBounded(Cluster cluster, Disturbances disturban
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is StoreRequestSent { Verb: not ("read" or "part") } or LogCleaned or CleaningStopped
+                or RegistryRead { Problem: not null }
             && IsTooOften(_work, (node, happened)))
         {
-            var words = $"{happened} happens more than {RepeatsMax} times in a second";
+            var work = happened is RegistryRead ? "a failed read of the registry" : $"{happened}";
+            var words = $"{work} happens more than {RepeatsMax} times in a second";
             world.Fail(new BrokenPromise(LimitChecks.BusyLoop, words), node);
         }
     }
@@ -59,6 +62,10 @@ internal sealed class RequestsAreBounded(Cluster cluster, Disturbances disturban
             }
             Count(call, content);
         }
+        else if (IsRetriedByTheLibrary(call) && disturbances.IsOrderly(call.Sender))
+        {
+            Check(call, (ulong)call.Errors[0]);
+        }
     }
 
     private static bool HasWaited(ServedCall call, FetchRequest request) => request.MaxWaitMs > 0
@@ -70,13 +77,22 @@ internal sealed class RequestsAreBounded(Cluster cluster, Disturbances disturban
         : call.Api is ApiKey.ApiVersions or ApiKey.Metadata or ApiKey.FindCoordinator or ApiKey.Produce
             or ApiKey.JoinGroup or ApiKey.Heartbeat or ApiKey.ConsumerGroupHeartbeat;
 
+    private bool IsRetriedByTheLibrary(ServedCall call) => call.Errors is [var error, ..]
+        && (CoordinatorTerm.IsUnavailable(error) || error == ErrorCode.ConcurrentTransactions)
+        && !cluster.Has(call.Sender);
+
     private void Count(ServedCall call, ulong content)
     {
         if (cluster.Has(call.Sender) || (IsPacedByTheLibrary(call) && disturbances.IsOrderly(call.Sender)))
         {
-            var isBusy = IsTooOften(_calls, (call.Sender, call.Node, call.Api, content));
-            call.Check(LimitChecks.BusyLoop, isBusy ? $"is repeated {RepeatsMax} times in a second" : null);
+            Check(call, content);
         }
+    }
+
+    private void Check(ServedCall call, ulong content)
+    {
+        var isBusy = IsTooOften(_calls, (call.Sender, call.Node, call.Api, content));
+        call.Check(LimitChecks.BusyLoop, isBusy ? $"is repeated {RepeatsMax} times in a second" : null);
     }
 
     private bool IsTooOften<TKey>(Dictionary<TKey, int> counts, TKey key)

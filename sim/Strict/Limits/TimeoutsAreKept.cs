@@ -1,6 +1,4 @@
-using System.Collections.Generic;
 using Testbed.Foundation;
-using Testbed.Models.Histories;
 using Testbed.Node.Requests.Producing;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
@@ -8,19 +6,15 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Checks the timeouts that requests name, and connections.max.idle.ms.</summary>
+/// <summary>Checks the timeouts that requests name, and those of the coordinators.</summary>
 internal sealed class TimeoutsAreKept(Cluster cluster, Disturbances disturbances)
 {
     /// <summary>The leader's own write gets so long, whatever a Produce request says.</summary>
     private const long WriteMs = 1_000;
 
-    private const long WakeMs = 100;
-
-    private readonly Dictionary<(NodeId Server, NetworkAddress Client), Instant> _answeredAt = [];
-
     private Instant Now => cluster.World.Now;
 
-    public void OnResponse(ServedCall call)
+    public static void OnResponse(ServedCall call)
     {
         if (call.Errors.Contains(ErrorCode.RequestTimedOut) && TimeoutMsOf(call.Request) is { } timeoutMs
             && call.Server.Running is { Metadata.Problem: null })
@@ -29,14 +23,11 @@ internal sealed class TimeoutsAreKept(Cluster cluster, Disturbances disturbances
                 : $"times out after {call.WaitedMsAtMost()} ms instead of {timeoutMs}");
         }
 
-        // A login has its own deadline.
-        if (call.Api is ApiKey.ApiVersions or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate)
+        if (call.Api is ApiKey.InitProducerId or ApiKey.AddOffsetsToTxn or ApiKey.EndTxn
+            && call.Errors.Contains(ErrorCode.ConcurrentTransactions))
         {
-            _answeredAt.Remove((call.Node, call.Exchange.Remote));
-        }
-        else
-        {
-            _answeredAt[(call.Node, call.Exchange.Remote)] = Now;
+            call.Check(LimitChecks.TooEarly, call.WaitedMsAtMost() >= HoldMsOf(call) ? null
+                : $"does not wait {HoldMsOf(call)} ms for the previous transaction");
         }
     }
 
@@ -48,26 +39,28 @@ internal sealed class TimeoutsAreKept(Cluster cluster, Disturbances disturbances
         {
             var limitMs = NodeClock.MsAtMost(long.Max(request.TimeoutMs, WriteMs));
             call.DueAt = Instant.Min(call.DueAt, Now.PlusMs(limitMs));
-            var isLate = Now.MsSince(Instant.Max(call.DueAt, call.Server.Node.PausedUntil)) > WakeMs;
+            var isLate =
+                Now.MsSince(Instant.Max(call.DueAt, call.Server.Node.PausedUntil)) > LimitChecks.WakeMs;
             call.Check(LimitChecks.TooLate, isLate ? $"outlasts TimeoutMs {request.TimeoutMs}" : null);
+        }
+        else if (CoordinatorMsOf(call) is { } waitsMs && disturbances.IsTimely)
+        {
+            var isLate = call.Server.Node.HasOutlasted(call.BeganAt, waitsMs);
+            call.Check(LimitChecks.TooLate, isLate ? $"outlasts the coordinator's {waitsMs} ms" : null);
         }
     }
 
-    public void OnClosing(NodeId closer, SimConnection connection, CloseReason reason)
+    private static long HoldMsOf(ServedCall call) =>
+        call.Server.Setting("add.partitions.to.txn.retry.backoff.ms", 20);
+
+    /// <summary>Returns null if the request may also wait for another node, as for a producer id.</summary>
+    private static long? CoordinatorMsOf(ServedCall call) => call.Request switch
     {
-        if (!connection.IsAccepted || !_answeredAt.Remove((closer, connection.Remote), out var answeredAt)
-            || reason != CloseReason.Timeout)
-        {
-            return;
-        }
-        var idleMs = NodeClock.MsAtMost(Now.MsSince(answeredAt));
-        if (cluster.World.Promises.Judges(LimitChecks.TooEarly, cluster.World.Damage.ExcuseForAll)
-            && idleMs < cluster.Machine(closer.Value).Setting("connections.max.idle.ms", 600_000))
-        {
-            var words = $"{connection.Remote} is disconnected as idle {idleMs} ms after a response";
-            cluster.World.Fail(new BrokenPromise(LimitChecks.TooEarly, words), closer);
-        }
-    }
+        OffsetCommitRequest => call.Server.Setting("offsets.commit.timeout.ms", 5_000),
+        AddOffsetsToTxnRequest or EndTxnRequest { ProducerEpoch: < TransactionContract.LastEpoch } =>
+            HoldMsOf(call) + TransactionalIdModel.CommitTimeoutMs,
+        _ => null,
+    };
 
     private static int? TimeoutMsOf(IRequest request) => request switch
     {

@@ -195,7 +195,9 @@ internal static class OffsetResponses
             (replica is { IsLocked: true }, ErrorCode.NotLeaderOrFollower),
             (ofLeader != ErrorCode.None, ofLeader),
             (replica is { Log.Settings.IsDeleted: false }, ErrorCode.PolicyViolation),
-            (asked.Offset < -1 || asked.Offset > replica?.HighWatermark.Value, ErrorCode.OffsetOutOfRange));
+            (asked.Offset < -1 || asked.Offset > replica?.HighWatermark.Value, ErrorCode.OffsetOutOfRange),
+            (replica is not null && StoreNeeds.KnowsSuccessor(answer.Call.Server, replica),
+                ErrorCode.NotLeaderOrFollower));
         var isJudged = answer.IsImmediate || (told.ErrorCode == ErrorCode.None
             && error is ErrorCode.InvalidTopicException or ErrorCode.OffsetOutOfRange);
         return !isJudged || told.ErrorCode == error ? null : $"is {told.ErrorCode} instead of {error}";

@@ -28,6 +28,7 @@ internal sealed class StreamsCoordinatorModel(SimShard shard, IReadOnlyList<stri
 
     public void OnRequest(Exchange exchange, IRequest request)
     {
+        _open.ForEach(static it => it.Reply.CheckNotForgotten());
         if (request is TxnOffsetCommitRequest commit
             && _models.GetValueOrDefault(commit.GroupId) is { Term.IsOver: false } target)
         {

@@ -53,8 +53,11 @@ internal sealed class StreamsModel : ICommittingGroup
             case StreamsGroupHeartbeatRequest beat:
                 Beat(beat, reply);
                 break;
-            case StreamsGroupDescribeRequest when !_admission.IsEnabled || _group.State is null:
-                reply.Expect(_admission.IsEnabled ? ErrorCode.GroupIdNotFound : ErrorCode.UnsupportedVersion);
+            case StreamsGroupDescribeRequest when !_admission.IsEnabled:
+                reply.Expect(ErrorCode.UnsupportedVersion);
+                break;
+            case StreamsGroupDescribeRequest when _group.State is null:
+                reply.ExpectCommitted(ErrorCode.GroupIdNotFound);
                 break;
             case var _ when _group.State is { } state:
                 Serve(request, reply, kept, isEmpty: state.Members is []);
@@ -115,7 +118,7 @@ internal sealed class StreamsModel : ICommittingGroup
                 _offsets.Commit(commit, reply, kept);
                 break;
             case OffsetFetchRequest fetch:
-                reply.Expect(_offsets.Fetch(fetch.Groups.Find(it => it.GroupId == _id)));
+                _offsets.Fetch(fetch.Groups.Find(it => it.GroupId == _id), reply);
                 break;
             case OffsetDeleteRequest delete:
                 reply.ExpectCommitted(_offsets.Delete(delete, kept));

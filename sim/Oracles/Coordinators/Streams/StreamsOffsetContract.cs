@@ -30,11 +30,19 @@ internal sealed class StreamsOffsetContract(StreamsContract group, CoordinatorTe
         }
     }
 
-    public ErrorCode Fetch(OffsetFetchRequestGroup? asked) =>
-        asked is null or { MemberId: null, MemberEpoch: < 0 } ? ErrorCode.None
-        : group.State!.Find(asked.MemberId) is not { } member ? ErrorCode.UnknownMemberId
-        : member.Holding.Epoch != asked.MemberEpoch ? ErrorCode.StaleMemberEpoch
-        : ErrorCode.None;
+    public void Fetch(OffsetFetchRequestGroup? asked, ExpectedReply reply)
+    {
+        var member = group.State!.Find(asked?.MemberId);
+        if (asked is null or { MemberId: null, MemberEpoch: < 0 }
+            || member?.Holding.Epoch == asked.MemberEpoch)
+        {
+            reply.ExpectCommitted(ErrorCode.None);
+        }
+        else
+        {
+            reply.Expect(member is null ? ErrorCode.UnknownMemberId : ErrorCode.StaleMemberEpoch);
+        }
+    }
 
     public Action<OffsetDeleteResponse> Delete(
         OffsetDeleteRequest request, IDictionary<TopicPartition, CommittedOffset> kept)

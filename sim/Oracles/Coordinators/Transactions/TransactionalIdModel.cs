@@ -17,7 +17,7 @@ internal sealed class TransactionalIdModel
     public const string Contract = "T12";
     public const string Timing = "T13";
 
-    private const long CommitTimeoutMs = 5_000;
+    public const long CommitTimeoutMs = 5_000;
 
     private readonly List<TransactionCall> _open = [];
 
