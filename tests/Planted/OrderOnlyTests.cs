@@ -37,12 +37,13 @@ public sealed class OrderOnlyTests(ITestOutputHelper output)
         // The witness must fail here too, otherwise the runs in time order might use the unchanged engine.
         var mutated = new MutatedAssemblies(program.Assemblies);
         var witness = await File.ReadAllTextAsync(bug.Witness);
-        Assert.NotNull(mutated.Call<string?>(Replay, witness));
+        Assert.Contains(mutated.Call<string?>(Replay, witness), bug.Promises);
+        Assert.Null(WitnessRuns.Copy.RunWithoutBug(witness));
         Assert.Empty(mutated.Call<string[]>(FailuresInTimeOrder, witness, seeds));
     }
 
     private static string? Replay(string witness) =>
-        new PlanRun(PlanText.Read(witness)).Run().Violation?.ToString();
+        new PlanRun(PlanText.Read(witness)).Run().Violation?.Promise.Id;
 
     /// <summary>Runs each seed twice: as the witness is, and with delayed posts as in drawn plans.</summary>
     private static string[] FailuresInTimeOrder(string witness, int seeds)

@@ -17,7 +17,9 @@ internal static class PlantedBugs
     /// <summary>A sweep needs too many seeds to find an undone fix again.</summary>
     public static TheoryData<string> SearchedNames => NamesOf([.. OfBroker, .. OfCluster]);
 
-    public static TheoryData<string> BrokerNames => NamesOf([.. OfBroker, .. UndoneFixes.All]);
+    /// <summary><see cref="OrderOnlyTests"/> replays its own bugs, which saves their compilations.</summary>
+    public static TheoryData<string> BrokerNames => NamesOf(OfBroker.Concat(UndoneFixes.All)
+        .ExceptBy(PlantedOrderBugs.All.Select(static it => it.Name), static it => it.Name));
 
     public static TheoryData<string> ClusterNames => NamesOf(OfCluster);
 
@@ -28,6 +30,7 @@ internal static class PlantedBugs
         .. PlantedQuorumBugs.All, .. PlantedReplicationBugs.All, .. PlantedGroupBugs.All,
         .. PlantedCoordinatorBugs.All, .. PlantedStreamsBugs.All, .. PlantedShareBugs.All,
         .. PlantedTierBugs.All, .. PlantedHistoryBugs.All, .. PlantedLimitBugs.All,
+        .. PlantedWaitBugs.All,
         .. PlantedTransactionBugs.All, .. PlantedSecurityBugs.All, .. PlantedRequestBugs.All,
         .. PlantedShardBugs.All, .. PlantedRegistryBugs.All,
         .. PlantedStrictBugs.All, .. PlantedAdminBugs.All,
@@ -287,7 +290,7 @@ internal static class PlantedBugs
 
         // A producer may have five batches in flight, but the broker deduplicates only the last four.
         new("four-known-batches", ["T1"], [
-            new("engine/Log/Producers/ProducerState.cs", "WindowBatches = 5;", "WindowBatches = 4;"),
+            new("engine/Log/Producers/ProducerState.cs", "_count < WindowBatches", "_count < 4"),
         ]),
 
         .. PlantedDirectoryBugs.All,

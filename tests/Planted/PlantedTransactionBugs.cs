@@ -57,9 +57,11 @@ internal static class PlantedTransactionBugs
 
         // A fetch that has waited lists no aborted transactions (KAFKA-5376).
         new("delayed-fetch-without-aborts", ["F2"], [
-            new(Fetch, "private readonly int _replica", "private int _runs;\nprivate readonly int _replica"),
-            new(Fetch, "HasOlderSegment = false;", "HasOlderSegment = false;\n_runs++;"),
-            new(Fetch, "if (!IsReadCommitted || slice", "if (_runs > 1 || !IsReadCommitted || slice"),
+            new(
+                "engine/Node/Requests/Fetching/FetchHandler.cs",
+                "part.DropIfTruncated());",
+                "part.DropIfTruncated());\n"
+                    + "if (_deadline != default) _context.Parts.ForEach(it => it.Aborted = []);"),
         ]),
 
         // A read_committed fetch returns records above the last stable offset (like KAFKA-9807).

@@ -16,6 +16,11 @@ internal static class UndoneFixes
             new("engine/Log/Cleaning/BatchFilter.cs", " && batch.LastOffset < map.MappedEnd.Value", ""),
         ]),
 
+        // The loser of a race in the registry retries at once while the winner's batch is uncommitted.
+        new("lost-race-retried-in-a-spin", ["busy-loop"], [
+            new("engine/Node/Registry/RegistryService.cs", "race.NextMs()", "RacePauseMsMax"),
+        ]),
+
         // The correlation id of a connection overflows instead of wrapping.
         new("correlation-id-overflow", ["no-exception"], [
             new(
@@ -175,7 +180,12 @@ internal static class UndoneFixes
 
         // A leader that is cut off may not miss an object, although its successor has deleted it.
         new("object-deleted-by-a-later-leader", ["E1"], [
-            new("sim/Strict/Causes/StoreNeeds.cs", "HasLaterLeader(cluster, leader.Partition)", "false"),
+            new("sim/Strict/Causes/StoreNeeds.cs", "&& (HasLaterLeader(", "&& (false && HasLaterLeader("),
+        ]),
+
+        // A leader must accept DeleteRecords, although it has found its successor in the store.
+        new("deletion-at-a-deposed-tier-leader", ["C11"], [
+            new("sim/Strict/Causes/StoreNeeds.cs", "it.Manifests.IsDeposed", "false"),
         ]),
 
         // The throttled cleaner goes on with a log that has gone offline, and the other logs wait.

@@ -10,7 +10,7 @@ namespace Testbed.Tests.Planted;
 /// </summary>
 internal static class WitnessRuns
 {
-    private static readonly PlantedCopy Copy = new(PlantedBugs.All);
+    public static PlantedCopy Copy { get; } = new(PlantedBugs.All);
 
     public static void ShowAtOnce(string name, ITestOutputHelper output)
     {

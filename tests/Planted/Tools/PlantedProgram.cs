@@ -76,12 +76,18 @@ internal static class PlantedProgram
     {
         var names = Names();
         var seconds = Seconds("Processor time for each bug.", 120);
+        var count = new Option<uint>("--count")
+        {
+            Description = "The finds that end the search for a bug. One says little about the rate.",
+            DefaultValueFactory = static _ => 3,
+        };
         var command = new Command("finds", "Prints the first seeds of the default sweep that find each bug.")
         {
-            names, seconds,
+            names, seconds, count,
         };
         command.SetAction(parsed => SweepFinds.Measure(
-            Named(parsed.GetValue(names)!), TimeSpan.FromSeconds(parsed.GetValue(seconds)), output));
+            Named(parsed.GetValue(names)!), TimeSpan.FromSeconds(parsed.GetValue(seconds)),
+            parsed.GetValue(count), output));
         return command;
     }
 

@@ -8,10 +8,8 @@ namespace Testbed.Tests.Planted;
 /// <summary>Measures how many seeds the default sweep needs for each planted bug.</summary>
 internal static class SweepFinds
 {
-    /// <summary>A single find says little about the rate.</summary>
-    private const int FindsMax = 3;
-
-    public static void Measure(IReadOnlyList<PlantedBug> bugs, TimeSpan timeMax, TextWriter output)
+    public static void Measure(
+        IReadOnlyList<PlantedBug> bugs, TimeSpan timeMax, uint findsMax, TextWriter output)
     {
         var copy = new PlantedCopy(bugs);
         output.WriteLine("bug\tseeds tried\tfailing seeds");
@@ -19,7 +17,7 @@ internal static class SweepFinds
         {
             copy.Run(bug, File.ReadAllText(bug.Witness));    // compiles most of the code
             var (end, seed, finds) = (Environment.CpuUsage.TotalTime + timeMax, 0UL, new List<string>());
-            while (finds.Count < FindsMax && Environment.CpuUsage.TotalTime < end)
+            while (finds.Count < findsMax && Environment.CpuUsage.TotalTime < end)
             {
                 if (copy.Run(bug, PlanText.Write(PlanDraw.OfSweep(++seed))) is { } broken)
                 {

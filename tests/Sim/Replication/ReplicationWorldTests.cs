@@ -11,7 +11,7 @@ namespace Testbed.Tests.Sim.Replication;
 public sealed class ReplicationWorldTests(ITestOutputHelper output)
 {
     [Theory]
-    [InlineData(2, 2, 2, 1, 2_000_000)]
+    [InlineData(2, 1, 2, 1, 100_000)]
     [InlineData(3, 1, 1, 0, 300_000)]
     [Trait("Set", "Slow")]
     public void Every_promise_is_kept(int epochs, int records, int minInSync, int crashes, int statesMin)
@@ -31,6 +31,7 @@ public sealed class ReplicationWorldTests(ITestOutputHelper output)
     }
 
     [LongTheory]
+    [InlineData(2, 2, 2, 1, 2_000_000)]
     [InlineData(3, 1, 2, 1, 1_500_000)]
     [InlineData(3, 2, 2, 0, 4_000_000)]
     [InlineData(3, 1, 2, 2, 2_500_000)]
