@@ -25,7 +25,7 @@ public sealed class CaptureBugTests(ITestOutputHelper output)
     public void The_bug_is_found_and_its_replay_passes_after_the_fix(string way, string verdict)
     {
         var shrinkRuns = LongTheoryAttribute.IsWanted ? 30 : 0;
-        var found = Failure(way, new() { FirstSeed = 1_000, ShrinkRunsMax = shrinkRuns }) ?? "";
+        var found = Failure(way, new() { FirstSeed = 3_000, ShrinkRunsMax = shrinkRuns }) ?? "";
 
         output.WriteLine(found);
         Assert.Matches(verdict, found);

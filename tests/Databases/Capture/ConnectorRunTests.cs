@@ -46,6 +46,7 @@ public sealed class ConnectorRunTests
     [InlineData(nameof(Interleave), false)]
     [InlineData(nameof(Interleave), true)]
     [InlineData(nameof(Recreate), false)]
+    [InlineData(nameof(KeepWritingUnpublishedRows), false)]
     [InlineData(nameof(CaptureTwice), true)]
     public void The_run_passes_and_leaves_no_slot(string test, bool isShared)
     {
@@ -123,6 +124,25 @@ public sealed class ConnectorRunTests
 
         List<string> Marks(string topic) =>
             Changes(cluster, topic).ConvertAll(static one => $"{one["source"]!["snapshot"]}");
+    }
+
+    private static void KeepWritingUnpublishedRows(SimulatedCluster cluster)
+    {
+        var schema = $"{Table}; create table beats (); create publication dbz_publication for table t";
+        var database = cluster.UsePostgres(schemaSql: schema);
+        database.CaptureChanges(Captured.Connector("plugin.name=pgoutput poll.interval.ms=4000"));
+        database.Execute("insert into t values (1)");
+        cluster.Run("shop", static async _ =>
+        {
+            await using var one = await Open("shop", "select 1");
+            while (true)
+            {
+                await Sessions.Run(one, "insert into beats default values");
+                await Task.Delay(TimeSpan.FromSeconds(3));
+            }
+        });
+
+        Assert.Equal("1", Ids(Changes(cluster)));
     }
 
     private static async Task UseAnotherDatabase(SimulatedCluster cluster)

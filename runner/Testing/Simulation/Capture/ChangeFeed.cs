@@ -44,7 +44,14 @@ internal sealed class ChangeFeed : IChangeTaker
     /// <summary>The prefix of a logical decoding message that Debezium would publish, if any.</summary>
     public string? MessagePrefix { get; private set; }
 
-    public void Take(RowChange change) => _changes.Add(change);
+    /// <summary>A change that never reaches the connector must not keep the run busy.</summary>
+    public void Take(RowChange change)
+    {
+        if (_setup.Plugin.Sends(change) && !_setup.Plugin.Skips(change.Operation))
+        {
+            _changes.Add(change);
+        }
+    }
 
     public void OnMessage(string prefix) =>
         MessagePrefix ??= _setup.Plugin.HasMessage(prefix) ? prefix : null;

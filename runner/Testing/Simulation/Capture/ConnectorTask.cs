@@ -100,7 +100,7 @@ internal sealed class ConnectorTask(ProcessHost host, ChangeFeed feed, Connector
         for (var index = _position; index < end; index++)
         {
             feed.OnSending(index);
-            Publish(feed.Changes[index], sender);
+            Publish(setup.Plugin.Apply(feed.Changes[index]), sender);
         }
         if (setup.HeartbeatMs > 0 && AgeMs >= _heartbeatAtMs)
         {
@@ -121,12 +121,8 @@ internal sealed class ConnectorTask(ProcessHost host, ChangeFeed feed, Connector
         return true;
     }
 
-    private void Publish(RowChange committed, RecordSender sender)
+    private void Publish(RowChange change, RecordSender sender)
     {
-        if (setup.Plugin.Skips(committed.Operation) || setup.Plugin.Apply(committed) is not { } change)
-        {
-            return;
-        }
         foreach (var record in setup.Events.Of(change, feed.Slot.Database, host.Process.Shard.WallMs * 1_000))
         {
             if (!setup.Plugin.Skips(record.Operation ?? RowOperation.Delete))

@@ -32,27 +32,28 @@ internal sealed class PluginRules
     public bool HasMessage(string prefix) =>
         _isPgoutput && !_excludedMessages.Any(one => one.IsMatch(prefix));
 
-    /// <summary>Returns the change as the plugin sends it, or null. Only pgoutput has truncations.</summary>
-    public RowChange? Apply(RowChange change)
-    {
-        if (!_isPgoutput || change.Operation == RowOperation.Read)
-        {
-            return change.Operation == RowOperation.Truncate ? null : change;
-        }
-        var stored = change.Table.Columns.Where(static one => !one.IsGenerated);
-        return IsPublished(change.Operation, change.Table.Publications.GetValueOrDefault(_publication))
-            ? change with { Table = change.Table with { Columns = [.. stored] } }
-            : null;
-    }
+    /// <summary>
+    /// Only pgoutput has truncations. In the mode "filtered", Debezium adds its tables to the publication.
+    /// </summary>
+    public bool Sends(RowChange change) => _isPgoutput
+        ? PublicationOf(change) is not { Reshapes: false } one
+            || ((one.HasTable || _creation == "filtered") && one.Operations.Contains((char)change.Operation))
+        : change.Operation != RowOperation.Truncate;
 
-    /// <summary>In the mode "filtered", Debezium puts its own tables into an existing publication.</summary>
-    private bool IsPublished(RowOperation operation, TablePublication? publication) => publication switch
+    /// <summary>Returns the change as the plugin sends it.</summary>
+    public RowChange Apply(RowChange change) => PublicationOf(change) switch
     {
+        _ when !_isPgoutput || change.Operation == RowOperation.Read => change,
         null when _creation == "disabled" => throw new ConnectorException($"The publication {_publication} "
             + "does not exist. Create it in the schema, or change publication.autocreate.mode."),
-        null => true,
         { Reshapes: true } => throw new NotSupportedException("CaptureChanges has not built row filters, "
             + $"column lists and publish_via_partition_root. Remove them from {_publication}."),
-        var one => (one.HasTable || _creation == "filtered") && one.Operations.Contains((char)operation),
+        _ => change with { Table = WithoutGenerated(change.Table) },
     };
+
+    private static TableShape WithoutGenerated(TableShape table) =>
+        table with { Columns = [.. table.Columns.Where(static one => !one.IsGenerated)] };
+
+    private TablePublication? PublicationOf(RowChange change) =>
+        change.Table.Publications.GetValueOrDefault(_publication);
 }
