@@ -63,17 +63,24 @@ internal sealed class AccessWatcher : IThreadWatcher
     public bool TryEndHold()
     {
         _accessCount = 0;
-        if (_held.Count == 0)
+        ThreadHold? due = null;
+        foreach (var hold in _held)
         {
-            return false;
+            var dueAt = DueTimeOf(hold);
+            if (due is null && IsDue(hold, dueAt))
+            {
+                due = hold;
+            }
+            else
+            {
+                ScheduleCheck(hold, dueAt);
+            }
         }
-        var due = _held.Find(IsDue);
         if (due is not null)
         {
             End(due);
             Process.Preferred ??= due.Fiber;
         }
-        ScheduleChecks();
         return due is not null;
     }
 
@@ -84,6 +91,10 @@ internal sealed class AccessWatcher : IThreadWatcher
         if (fault is not null && HoldablePlace.Contains(fiber))
         {
             Hold(new ThreadHold(fault, fiber, access, Now) { Nth = nth, Node = Process.Shard.Id.Node.Value });
+        }
+        else if (fault is not null)
+        {
+            _holds.OnRefused(fault);
         }
     }
 
@@ -102,9 +113,10 @@ internal sealed class AccessWatcher : IThreadWatcher
     private void Hold(ThreadHold hold)
     {
         var next = Process.Preferred = OtherThreads().ElementAtOrDefault(hold.Fault.Next - 1);
-        if (_holds.Control is { StopsClocks: true } control && control.Index == _holds.Begun.Count)
+        if (_holds.Control is { } control && control.Index == _holds.Begun.Count)
         {
-            _clockStopper = hold;
+            hold.EndBy(new Instant(hold.BeganAt.Ticks + control.LengthTicks));
+            _clockStopper = control.StopsClocks ? hold : null;
         }
         _holds.Add(hold);
         _held.Add(hold);
@@ -178,23 +190,17 @@ internal sealed class AccessWatcher : IThreadWatcher
         Instant.Max(hold.BeganAt, Instant.Min(hold.EndsAt, Timers.LimitOf(hold.Fiber, hold.BeganAt)));
 
     /// <summary>In the last instant of a hold, the threads that are ready still go first.</summary>
-    private bool IsDue(ThreadHold hold)
-    {
-        var dueAt = DueTimeOf(hold);
-        return hold is { IsMet: true, Fault.AfterMs: 0 } || Now > dueAt
-            || (Now == dueAt && !Process.Ready.Any());
-    }
+    private bool IsDue(ThreadHold hold, Instant dueAt) =>
+        hold is { IsMet: true, Fault.AfterMs: 0 } || Now > dueAt || (Now == dueAt && !Process.Ready.Any());
 
-    private void ScheduleChecks()
+    private void ScheduleChecks() => _held.ForEach(hold => ScheduleCheck(hold, DueTimeOf(hold)));
+
+    private void ScheduleCheck(ThreadHold hold, Instant dueAt)
     {
-        foreach (var hold in _held)
+        if (dueAt > Now && (hold.CheckedAt <= Now || dueAt < hold.CheckedAt))
         {
-            var dueAt = DueTimeOf(hold);
-            if (dueAt > Now && (hold.CheckedAt <= Now || dueAt < hold.CheckedAt))
-            {
-                hold.CheckedAt = dueAt;
-                _host.World.At(dueAt, WakeIfHolding);
-            }
+            hold.CheckedAt = dueAt;
+            _host.World.At(dueAt, WakeIfHolding);
         }
     }
 

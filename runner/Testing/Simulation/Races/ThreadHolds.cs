@@ -17,6 +17,7 @@ internal sealed class ThreadHolds(Plan plan)
     public const int Many = 150;
 
     private const int IdleHoldsMax = 3;    // further holds of an idle service would only prolong the run
+    private const int RefusalsMax = 500;    // of one fault; each costs a walk of the stack
     private const long IdleMs = 15_000;
     private const long VainTicksMax = 20_000 * Instant.TicksPerMs;
     private const long HeldTicksMax = 180_000 * Instant.TicksPerMs;
@@ -25,6 +26,7 @@ internal sealed class ThreadHolds(Plan plan)
         plan.Faults.OfType<HeldThread>().ToLookup(static fault => fault.Site);
 
     private readonly Dictionary<int, List<ThreadHold>> _holdsByFault = [];
+    private readonly Dictionary<int, int> _refusalsByFault = [];
     private int[] _visits = [];    // by the index of the site
 
     /// <summary>Collects the accesses that may race; null to learn nothing.</summary>
@@ -47,6 +49,10 @@ internal sealed class ThreadHolds(Plan plan)
     /// <summary>The faults of the plan whose accesses have not come.</summary>
     public IEnumerable<HeldThread> Missed =>
         plan.Faults.OfType<HeldThread>().Where(fault => !_holdsByFault.ContainsKey(fault.Id));
+
+    /// <summary>The indexes of the sites that the run has reached.</summary>
+    public IEnumerable<int> VisitedSites =>
+        Enumerable.Range(0, _visits.Length).Where(index => _visits[index] > 0);
 
     /// <summary>Describes the first overlap of calls on a collection, for each class of a package.</summary>
     public OrderedDictionary<string, string> PackageOverlaps { get; } = [];
@@ -98,7 +104,8 @@ internal sealed class ThreadHolds(Plan plan)
         foreach (var fault in _faults[site.Id])
         {
             var earlier = _holdsByFault.GetValueOrDefault(fault.Id) ?? [];
-            var isDue = nth >= fault.Nth && earlier.Count < fault.HoldsMax;
+            var isDue = nth >= fault.Nth && earlier.Count < fault.HoldsMax
+                && _refusalsByFault.GetValueOrDefault(fault.Id) < RefusalsMax;
             if (isDue && (fault.HoldsMax == 1 || (!isHolding && MayRepeat(host, earlier))))
             {
                 return fault;
@@ -107,12 +114,12 @@ internal sealed class ThreadHolds(Plan plan)
         return null;
     }
 
+    /// <summary>Called if a fault was due in a place where no thread may be held.</summary>
+    public void OnRefused(HeldThread fault) =>
+        _refusalsByFault[fault.Id] = _refusalsByFault.GetValueOrDefault(fault.Id) + 1;
+
     public void Add(ThreadHold hold)
     {
-        if (Control?.Index == Begun.Count)
-        {
-            hold.EndBy(new Instant(hold.BeganAt.Ticks + Control.LengthTicks));
-        }
         Begun.Add(hold);
         _holdsByFault.TryAdd(hold.Fault.Id, []);
         _holdsByFault[hold.Fault.Id].Add(hold);

@@ -12,6 +12,8 @@ internal sealed class RacePairs(IReadOnlyList<string> excluded)
     private readonly OrderedDictionary<SitePair, RacePair> _pairs = [];
     private readonly Dictionary<AccessSite, int> _runCounts = [];    // of the runs that have held a site
     private readonly HashSet<string> _usedExclusions = [];
+    private readonly Dictionary<AccessSite, List<string>> _exclusions = [];
+    private readonly HashSet<int> _visitedWithoutHolds = [];    // the indexes of sites
 
     public IReadOnlyCollection<RacePair> All => _pairs.Values;
 
@@ -27,9 +29,14 @@ internal sealed class RacePairs(IReadOnlyList<string> excluded)
             .OrderByDescending(pair => pair.Interest / (1 + _runCounts.GetValueOrDefault(pair.Held))),
     ];
 
-    /// <summary>Whether passing runs have made both accesses independently of each other.</summary>
-    public bool AreIndependent(AccessSite one, AccessSite other) =>
-        _pairs.ContainsKey(new(one, other)) || _pairs.ContainsKey(new(other, one));
+    /// <summary>
+    /// Whether passing runs have made both accesses independently of each other. A rival that only runs with
+    /// holds have reached may be the handler of a timeout, and does not count.
+    /// </summary>
+    public bool AreIndependent(AccessSite held, AccessSite rival) =>
+        HasPair(held, rival) && _visitedWithoutHolds.Contains(rival.Index);
+
+    public void OnVisitedWithoutHolds(IEnumerable<int> sites) => _visitedWithoutHolds.UnionWith(sites);
 
     public void Learn(ScenarioCase one, int runNumber, SeenPairs seen)
     {
@@ -56,7 +63,7 @@ internal sealed class RacePairs(IReadOnlyList<string> excluded)
         var holds = passed.Run.Holds;
         foreach (var (sites, sighting) in holds.Pairs!.All)
         {
-            if (_pairs.Count < PairsMax && !AreIndependent(sites.Held, sites.Rival))
+            if (_pairs.Count < PairsMax && !HasPair(sites.Held, sites.Rival))
             {
                 var earlier = holds.Through(holds.Begun.Count(hold => hold.BeganAt <= sighting.At));
                 var disturbed = sighting with { Faults = sighting.Faults + 1 };
@@ -100,9 +107,19 @@ internal sealed class RacePairs(IReadOnlyList<string> excluded)
         }
     }
 
-    private List<string> ExclusionsOf(AccessSite site) =>
-    [
-        .. excluded.Where(name =>
-            Wildcards.Match(name, site.Assembly) || Wildcards.Match($"{name}|{name}.*", site.Method)),
-    ];
+    private bool HasPair(AccessSite one, AccessSite other) =>
+        _pairs.ContainsKey(new(one, other)) || _pairs.ContainsKey(new(other, one));
+
+    private List<string> ExclusionsOf(AccessSite site)
+    {
+        if (!_exclusions.TryGetValue(site, out var names))
+        {
+            names = [.. excluded.Where(name => Excludes(name, site))];
+            _exclusions.Add(site, names);
+        }
+        return names;
+    }
+
+    private static bool Excludes(string name, AccessSite site) =>
+        Wildcards.Match(name, site.Assembly) || Wildcards.Match($"{name}|{name}.*", site.Method);
 }

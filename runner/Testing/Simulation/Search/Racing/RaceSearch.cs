@@ -47,6 +47,7 @@ internal sealed class RaceSearch
     public void Learn(Trial passed, int number)
     {
         _hasWatched |= IsOn && passed.Run.RunsPrograms;
+        _pairs.OnVisitedWithoutHolds(passed.Run.Holds.VisitedSites);
         if (passed.Run.Holds.Pairs is { All.Count: > 0 } seen)
         {
             // The first run has not known how many services its faults could hit.
@@ -90,7 +91,7 @@ internal sealed class RaceSearch
         }
         else if (_hasWatched && _pairs.All.Count == 0 && Settings.NoHoldsIn is [])
         {
-            yield return "No run held a thread, because no two accesses could race.";
+            yield return "No run held a thread, because no run showed two accesses that may race.";
         }
         var untried = _pairs.All.Where(static pair => !pair.WasHeld)
             .OrderByDescending(static pair => pair.Interest)
@@ -99,9 +100,9 @@ internal sealed class RaceSearch
             .ToList();
         if (untried.Count > 0)
         {
+            var isAtLimit = _strategy is null && RunCount == Settings.RaceRunsMax;
             yield return $"Not shown: no run tried a race of {CallWords.Some(untried, ExamplesMax)}."
-                + (_strategy is null && RunCount == Settings.RaceRunsMax ? " Raise RaceRunsMax for "
-                + "more." : "");
+                + (isAtLimit ? " Raise RaceRunsMax for more." : "");
         }
         var delays =
             _planner.HarmfulDelaysMs.Select(static one => $"{CallWords.Time(one.Value)} in {one.Key.Place}");
