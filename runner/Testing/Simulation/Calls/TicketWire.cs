@@ -21,7 +21,7 @@ internal sealed class TicketWire(ProcessHost host) : IConnectionHost, IConnectio
     private const int TicketBytes = 16;
     private const int NumberAt = 8;
 
-    private readonly Channel<object> _inbox = Channel.CreateUnbounded<object>();
+    private readonly Channel<CarriedMessage> _inbox = Channel.CreateUnbounded<CarriedMessage>();
     private readonly InTransit _transit = host.Parts.Get(static () => new InTransit());
     private readonly byte[] _ticket = new byte[TicketBytes];
     private IConnection? _connection;
@@ -29,10 +29,10 @@ internal sealed class TicketWire(ProcessHost host) : IConnectionHost, IConnectio
     private bool _isClosed;
 
     /// <summary>The message to send as soon as the connection is open.</summary>
-    public object? First { get; init; }
+    public CarriedMessage? First { get; init; }
 
     /// <summary>Gets the messages on the simulator's thread, instead of <see cref="Receive"/>.</summary>
-    public Action<object>? Handler { get; set; }
+    public Action<CarriedMessage>? Handler { get; set; }
 
     public bool IsClosed => _isClosed;
 
@@ -40,10 +40,11 @@ internal sealed class TicketWire(ProcessHost host) : IConnectionHost, IConnectio
 
     private bool MayAct => host.Process is { IsOver: false, IsAlive: true, Scheduler.IsUnderControl: true };
 
-    /// <summary>Returns the next message. The last one is a <see cref="CloseReason"/>.</summary>
-    public ValueTask<object> Receive(CancellationToken cancellation) => _inbox.Reader.ReadAsync(cancellation);
+    /// <summary>Returns the next message. The last one is a <see cref="WireClosed"/>.</summary>
+    public ValueTask<CarriedMessage> Receive(CancellationToken cancellation) =>
+        _inbox.Reader.ReadAsync(cancellation);
 
-    public void Send(object message)
+    public void Send(CarriedMessage message)
     {
         if (_isClosed || !MayAct)
         {
@@ -102,17 +103,23 @@ internal sealed class TicketWire(ProcessHost host) : IConnectionHost, IConnectio
     public void OnClosed(CloseReason reason)
     {
         _isClosed = true;
-        Deliver(reason);
+        Deliver(new WireClosed(reason));
     }
 
-    private void Deliver(object message) => (Handler ?? Queue)(message);
+    private void Deliver(CarriedMessage message) => (Handler ?? Queue)(message);
 
-    private void Queue(object message) => host.Process.Spawn(() => _inbox.Writer.TryWrite(message));
+    private void Queue(CarriedMessage message) => host.Process.Spawn(() => _inbox.Writer.TryWrite(message));
 
     private sealed class InTransit
     {
-        public Dictionary<int, object> Messages { get; } = [];
+        public Dictionary<int, CarriedMessage> Messages { get; } = [];
 
         public int LastNumber { get; set; }
     }
 }
+
+/// <summary>A message that a <see cref="TicketWire"/> carries.</summary>
+internal abstract record CarriedMessage;
+
+/// <summary>The last message at each end, also if the connection has never opened.</summary>
+internal sealed record WireClosed(CloseReason Reason) : CarriedMessage;

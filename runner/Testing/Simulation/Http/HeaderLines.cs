@@ -39,6 +39,7 @@ internal sealed class HeaderLines(params HttpHeaders?[] sources)
 /// <summary>A request on its way to a server.</summary>
 internal sealed record WireRequest(
     HttpMethod Method, Uri Uri, Version Version, HeaderLines Headers, byte[]? Body, int ClientNode)
+    : CarriedMessage
 {
     /// <summary>The time for which a fault holds the request back.</summary>
     public long DelayMs { get; init; }
@@ -57,7 +58,8 @@ internal sealed record WireRequest(
 
 /// <summary>The start of a response on its way to a client.</summary>
 internal sealed record WireResponse(
-    HttpStatusCode Status, string? Reason, Version Version, HeaderLines Headers, WireChunk Chunk);
+    HttpStatusCode Status, string? Reason, Version Version, HeaderLines Headers, WireChunk Chunk)
+    : CarriedMessage;
 
 /// <summary>A part of a response's body. Only the last part has trailers, which may be empty.</summary>
-internal sealed record WireChunk(byte[] Bytes, HeaderLines? Trailers);
+internal sealed record WireChunk(byte[] Bytes, HeaderLines? Trailers) : CarriedMessage;

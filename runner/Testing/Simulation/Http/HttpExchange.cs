@@ -128,9 +128,10 @@ internal sealed class HttpExchange(ProcessHost host, HttpRequestMessage request,
         {
             WireResponse when call.LosesResponse => throw HttpFailures.NoResponse(CloseReason.Remote),
             WireResponse response => response,
-            CloseReason reason when wire.WasOpened => throw HttpFailures.NoResponse(reason),
-            CloseReason.Timeout when connectMs < KernelConnectMs => throw HttpFailures.ConnectTimeout(),
-            CloseReason.Timeout => throw HttpFailures.NotConnected(_uri, SocketError.TimedOut),
+            WireClosed(var reason) when wire.WasOpened => throw HttpFailures.NoResponse(reason),
+            WireClosed(CloseReason.Timeout) when connectMs < KernelConnectMs =>
+                throw HttpFailures.ConnectTimeout(),
+            WireClosed(CloseReason.Timeout) => throw HttpFailures.NotConnected(_uri, SocketError.TimedOut),
             _ => throw HttpFailures.NotConnected(_uri, SocketError.ConnectionRefused),
         };
     }

@@ -85,11 +85,11 @@ internal sealed class ResponseBody : Stream
         base.Dispose(disposing);
     }
 
-    private void Take(object message)
+    private void Take(CarriedMessage message)
     {
         if (message is not WireChunk chunk)
         {
-            _broken = (CloseReason)message;
+            _broken = ((WireClosed)message).Reason;
             return;
         }
         _unread = chunk.Bytes;

@@ -1,5 +1,3 @@
-using System.Net.Sockets;
-
 namespace Testbed.Testing.Simulation;
 
 /// <summary>One whole request of a client. Each protocol derives its own type.</summary>
@@ -24,20 +22,3 @@ internal interface IRequestFramer
     /// <summary>Called after each write until it returns null. Takes the next whole request.</summary>
     BridgedRequest? Take(ByteQueue bytes);
 }
-
-/// <summary>The first message of a connection.</summary>
-/// <param name="Client">The process that connects.</param>
-internal sealed record BridgedHello(ProcessHost Client)
-{
-    /// <summary>Set by the server when it accepts the connection.</summary>
-    public BridgedSession? Session { get; set; }
-}
-
-/// <summary>Bytes for the client. The first, empty one accepts the connection.</summary>
-/// <param name="Bytes">The bytes.</param>
-/// <param name="Call">The call that ends with them, if any.</param>
-/// <param name="Result">See <see cref="ServiceCall.End"/>.</param>
-internal sealed record BridgedResponse(byte[] Bytes, ServiceCall? Call, string Result);
-
-/// <summary>The server's last message. The error is Success if it has closed in order.</summary>
-internal sealed record BridgedEnd(SocketError Error);

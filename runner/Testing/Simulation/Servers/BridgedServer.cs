@@ -104,6 +104,7 @@ internal abstract class BridgedServer : ICalledServer, IConnectionHost, IDisposa
         var wire = new TicketWire(Host);
         wire.Handler = message =>
         {
+            Host.Process.Scheduler.Assert(message is BridgedHello or WireClosed);
             if (message is BridgedHello hello)
             {
                 Accept(wire, hello);
@@ -138,10 +139,10 @@ internal abstract class BridgedServer : ICalledServer, IConnectionHost, IDisposa
         }
         else if (!wire.IsClosed && hello.Client.Calls.IsLive)
         {
-            hello.Session = NewSession(new BridgedPeer(++_sessionCount, hello.Client, wire));
+            hello.Session = NewSession(new BridgedPeer(++_sessionCount, hello.Client, hello.Dialed, wire));
             Sessions.Add(hello.Session);
             wire.Handler = hello.Session.OnMessage;
-            wire.Send(new BridgedResponse([], null, ""));
+            wire.Send(new BridgedAccept());
         }
     }
 }
@@ -149,5 +150,6 @@ internal abstract class BridgedServer : ICalledServer, IConnectionHost, IDisposa
 /// <summary>The client of a session.</summary>
 /// <param name="Number">Counts the server's connections from 1.</param>
 /// <param name="Client">The process that has connected.</param>
+/// <param name="Dialed">The address as the client's connection string has it.</param>
 /// <param name="Wire">The server's end of the simulated connection.</param>
-internal sealed record BridgedPeer(int Number, ProcessHost Client, TicketWire Wire);
+internal sealed record BridgedPeer(int Number, ProcessHost Client, ListenAddress Dialed, TicketWire Wire);

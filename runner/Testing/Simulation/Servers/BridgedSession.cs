@@ -18,15 +18,18 @@ internal abstract class BridgedSession(BridgedServer server, BridgedPeer peer)
     private readonly Queue<BridgedRequest> _requests = [];
     private BridgedRequest? _current;    // from its turn until its response
     private SessionState _state;
-    private bool _isClientClosed;
+    private ClientPresence _client;
 
     /// <inheritdoc cref="BridgedPeer.Number"/>
     public int Number => peer.Number;
 
     public ProcessHost Client => peer.Client;
 
+    /// <inheritdoc cref="BridgedPeer.Dialed"/>
+    public ListenAddress Dialed => peer.Dialed;
+
     /// <summary>True if the client is gone, and the session has not ended yet.</summary>
-    public bool IsOrphan { get; private set; }
+    public bool IsOrphan => _client != ClientPresence.Connected;
 
     public bool HasEnded => _state == SessionState.Ended;
 
@@ -35,18 +38,21 @@ internal abstract class BridgedSession(BridgedServer server, BridgedPeer peer)
 
     private FiberScheduler Scheduler => server.Host.Process.Scheduler;
 
-    /// <summary>Called with a list of requests, or with the reason why the connection has closed.</summary>
-    public void OnMessage(object message)
+    /// <summary>Called for each message after the hello.</summary>
+    public void OnMessage(CarriedMessage message)
     {
-        if (message is List<BridgedRequest> requests)
+        switch (message)
         {
-            requests.ForEach(_requests.Enqueue);
-        }
-        else
-        {
-            Scheduler.Assert(message is CloseReason);
-            (_isClientClosed, IsOrphan) = (true, true);
-            server.After(0, OnClientClosed);
+            case BridgedRequests(var requests):
+                requests.ForEach(_requests.Enqueue);
+                break;
+            case WireClosed:
+                Become(ClientPresence.Closed);
+                server.After(0, OnClientClosed);
+                break;
+            default:
+                Scheduler.Assert(false, $"a client never sends {message.GetType().Name} to its session");
+                break;
         }
         Next();
     }
@@ -56,8 +62,8 @@ internal abstract class BridgedSession(BridgedServer server, BridgedPeer peer)
     {
         if (!IsOrphan && !HasEnded && !server.Host.Process.IsOver)
         {
-            IsOrphan = true;
-            server.After(KeepAliveMs, () => OnMessage(CloseReason.Timeout));
+            Become(ClientPresence.Gone);
+            server.After(KeepAliveMs, () => OnMessage(new WireClosed(CloseReason.Timeout)));
         }
     }
 
@@ -131,7 +137,7 @@ internal abstract class BridgedSession(BridgedServer server, BridgedPeer peer)
         }
         if (!_requests.TryDequeue(out var request))
         {
-            if (_isClientClosed)
+            if (_client == ClientPresence.Closed)
             {
                 server.After(0, () => End());
             }
@@ -188,6 +194,27 @@ internal abstract class BridgedSession(BridgedServer server, BridgedPeer peer)
             or (not SessionState.Ended, SessionState.Ended);
         Scheduler.AssertTransition(isAllowed, _state, next);
         _state = next;
+    }
+
+    private void Become(ClientPresence next)
+    {
+        var isAllowed =
+            (_client, next) is (ClientPresence.Connected, ClientPresence.Gone) or (_, ClientPresence.Closed);
+        Scheduler.AssertTransition(isAllowed, _client, next);
+        _client = next;
+    }
+
+    /// <summary>
+    /// <code>
+    /// Connected  > Gone     its process or its socket has ended, and the server does not know yet
+    /// any        > Closed   the network or the keep-alive tells the server
+    /// </code>
+    /// </summary>
+    private enum ClientPresence
+    {
+        Connected,
+        Gone,
+        Closed,
     }
 
     /// <summary>

@@ -20,10 +20,10 @@ internal sealed class SimulatedSocket(ProcessHost host, ServerProduct product)
 
     private readonly ByteQueue _received = new();
     private readonly ByteQueue _unframed = new();
-    private readonly Queue<object> _arrived = [];
+    private readonly Queue<CarriedMessage> _arrived = [];
     private readonly List<ServiceCall> _calls = [];    // those without a response
-    private readonly BridgedHello _hello = new(host);
     private TaskCompletionSource _changed = new();
+    private BridgedHello? _hello;
     private BridgedServer? _server;
     private IRequestFramer? _framer;
     private TicketWire? _wire;
@@ -78,6 +78,7 @@ internal sealed class SimulatedSocket(ProcessHost host, ServerProduct product)
                 + $"    cluster.{product.Call}(\"{address}\");\n");
         }
         (Properties[nameof(Socket.RemoteEndPoint)], _framer) = (to, _server.NewFramer());
+        _hello = new BridgedHello(host, address);
         _wire = new TicketWire(host) { First = _hello, Handler = Queue };
         host.Process.Ended += OnGone;
         var shard = host.Process.Shard;
@@ -119,7 +120,7 @@ internal sealed class SimulatedSocket(ProcessHost host, ServerProduct product)
         }
         if (requests.Count > 0)
         {
-            _wire!.Send(requests);
+            _wire!.Send(new BridgedRequests(requests));
         }
         return bytes.Length;
     }
@@ -185,10 +186,10 @@ internal sealed class SimulatedSocket(ProcessHost host, ServerProduct product)
         return bytes.Length;
     }
 
-    private void Queue(object message) => host.Process.Spawn(() => Deliver(message));
+    private void Queue(CarriedMessage message) => host.Process.Spawn(() => Deliver(message));
 
     /// <summary>A fault may hold up the end of a call. Later responses must not overtake it.</summary>
-    private void Deliver(object message)
+    private void Deliver(CarriedMessage message)
     {
         _arrived.Enqueue(message);
         if (_isDelivering)
@@ -198,23 +199,36 @@ internal sealed class SimulatedSocket(ProcessHost host, ServerProduct product)
         _isDelivering = true;
         while (!HasEnded && _arrived.TryDequeue(out var next))
         {
-            if (next is BridgedResponse response)
-            {
-                Receive(response);
-            }
-            else
-            {
-                End(next switch
-                {
-                    BridgedEnd end => end.Error,
-                    CloseReason.Timeout => SocketError.TimedOut,
-                    _ => WasOpened ? SocketError.ConnectionReset : SocketError.ConnectionRefused,
-                });
-            }
+            OnMessage(next);
         }
         _isDelivering = false;
         (var changed, _changed) = (_changed, new());
         changed.SetResult();
+    }
+
+    private void OnMessage(CarriedMessage message)
+    {
+        switch (message)
+        {
+            case BridgedAccept:
+                Become(SocketState.Open);
+                break;
+            case BridgedResponse response when IsConnected:
+                Receive(response);
+                break;
+            case BridgedEnd(var error):
+                End(error);
+                break;
+            case WireClosed(CloseReason.Timeout):
+                End(SocketError.TimedOut);
+                break;
+            case WireClosed:
+                End(WasOpened ? SocketError.ConnectionReset : SocketError.ConnectionRefused);
+                break;
+            default:
+                host.Process.Scheduler.Assert(false, $"no {_state} socket gets {message.GetType().Name}");
+                break;
+        }
     }
 
     private void Receive(BridgedResponse response)
@@ -226,7 +240,6 @@ internal sealed class SimulatedSocket(ProcessHost host, ServerProduct product)
             call.End(response.Result);
         }
         _received.Add(response.Bytes);
-        Become(SocketState.Open);
     }
 
     private void End(SocketError error)
@@ -250,18 +263,18 @@ internal sealed class SimulatedSocket(ProcessHost host, ServerProduct product)
     private void Become(SocketState next)
     {
         var isAllowed = (_state, next) is (SocketState.Unopened, SocketState.Open or SocketState.Failed)
-            or (SocketState.Open, SocketState.Open or SocketState.Closed);
+            or (SocketState.Open, SocketState.Closed);
         host.Process.Scheduler.AssertTransition(isAllowed, _state, next);
         _state = next;
     }
 
-    private void OnGone() => _hello.Session?.OnClientGone();
+    private void OnGone() => _hello?.Session?.OnClientGone();
 
     /// <summary>
     /// <code>
-    /// Unopened, Open  > Open     the server accepts or responds
-    /// Unopened        > Failed   the connect fails, or the program closes first
-    /// Open            > Closed   either end closes, or the network fails
+    /// Unopened  > Open     the server accepts
+    /// Unopened  > Failed   the connect fails, or the program closes first
+    /// Open      > Closed   either end closes, or the network fails
     /// </code>
     /// </summary>
     private enum SocketState
