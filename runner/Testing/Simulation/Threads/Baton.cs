@@ -1,3 +1,4 @@
+using System;
 using System.Threading;
 
 namespace Testbed.Testing.Simulation;
@@ -10,6 +11,10 @@ internal sealed class Baton
 {
     private const int Spins = 40;
     private const int SpinLength = 10;
+    private const int SkipsAfterVainSpin = 8;    // turns are long, or other runs use all processors
+
+    [ThreadStatic]
+    private static int _skipsLeft;
 
     private readonly object _gate = new();
     private volatile bool _isPassed;
@@ -26,9 +31,13 @@ internal sealed class Baton
     /// <summary>Returns false after the timeout. Only one thread may wait.</summary>
     public bool Take(int timeoutMs = Timeout.Infinite)
     {
-        for (var count = 0; count < Spins && !_isPassed; count++)
+        if (_skipsLeft > 0 && timeoutMs != 0)
         {
-            Thread.SpinWait(SpinLength);
+            _skipsLeft--;
+        }
+        else
+        {
+            Spin();
         }
         lock (_gate)
         {
@@ -39,5 +48,14 @@ internal sealed class Baton
             (var isTaken, _isPassed) = (_isPassed, false);
             return isTaken;
         }
+    }
+
+    private void Spin()
+    {
+        for (var count = 0; count < Spins && !_isPassed; count++)
+        {
+            Thread.SpinWait(SpinLength);
+        }
+        _skipsLeft = _isPassed ? 0 : SkipsAfterVainSpin;
     }
 }
