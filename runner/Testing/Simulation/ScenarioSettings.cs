@@ -14,6 +14,12 @@ public sealed record ScenarioSettings
     public int MaxTest { get; init; } = 100;
 
     /// <summary>
+    /// The number of runs that go on at once; 0 for one on each processor. It does not change the result.
+    /// With more than one, runs must not change static fields of the test project, or a shared fixture.
+    /// </summary>
+    public int Jobs { get; init; } = 1;
+
+    /// <summary>
     /// The seed of the first run. The variable TESTBED_SEED, a number or `random`, replaces it.
     /// </summary>
     public ulong FirstSeed { get; init; } = 1;
@@ -75,6 +81,7 @@ public sealed record ScenarioSettings
             settings = argument.MemberName switch
             {
                 nameof(MaxTest) => settings with { MaxTest = (int)value! },
+                nameof(Jobs) => settings with { Jobs = (int)value! },
                 nameof(FirstSeed) => settings with { FirstSeed = (ulong)value! },
                 nameof(Brokers) => settings with { Brokers = (int)value! },
                 nameof(Faults) => settings with { Faults = (ClusterFaults)value! },

@@ -15,6 +15,9 @@ public sealed class ClusterPropertyAttribute : PropertyAttribute
     /// <inheritdoc cref="ScenarioSettings.FirstSeed"/>
     public ulong FirstSeed { get; set; } = 1;
 
+    /// <inheritdoc cref="ScenarioSettings.Jobs"/>
+    public int Jobs { get; set; } = 1;
+
     /// <inheritdoc cref="ScenarioSettings.Brokers"/>
     public int Brokers { get; set; }
 

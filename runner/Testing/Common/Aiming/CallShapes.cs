@@ -16,6 +16,16 @@ internal sealed class CallShapes
 
     public IEnumerable<CallTrait> Traits => _traits.Values;
 
+    public CallShapes Copy()
+    {
+        var copy = new CallShapes();
+        foreach (var (shape, trait) in _traits)
+        {
+            copy._traits.Add(shape, trait.Copy());
+        }
+        return copy;
+    }
+
     /// <summary>Returns null once the target has too many shapes.</summary>
     public CallTrait? Find(string text)
     {

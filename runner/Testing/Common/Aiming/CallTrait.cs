@@ -20,6 +20,14 @@ internal sealed class CallTrait(double weight, TraitFrequency frequency)
     /// <summary>The average number of calls with this trait in a run, but at least 1.</summary>
     public double CallsPerRun(int runCount) => Math.Max((double)frequency.Count / runCount, 1);
 
+    /// <param name="shared">The copy's frequency, if several traits share one.</param>
+    public CallTrait Copy(TraitFrequency? shared = null)
+    {
+        var copy = new CallTrait(Weight, shared ?? frequency.Copy());
+        _tries.CopyTo(copy._tries, 0);
+        return copy;
+    }
+
     public void OnTried(CallSide side, CallEffect effect) => _tries[IndexOf(side, effect)]++;
 
     /// <summary>
@@ -44,6 +52,8 @@ internal sealed class TraitFrequency
 
     /// <summary>True if the trait was seen before the first fault of a run.</summary>
     public bool IsUndisturbed { get; private set; }
+
+    public TraitFrequency Copy() => new() { Count = Count, IsUndisturbed = IsUndisturbed };
 
     public void Add(bool isUndisturbed) =>
         (Count, IsUndisturbed) = (Count + 1, IsUndisturbed || isUndisturbed);

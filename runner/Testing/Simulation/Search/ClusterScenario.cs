@@ -68,7 +68,7 @@ public sealed class ClusterScenario
     /// <exception cref="ClusterPropertyException">
     /// A run has failed. It is shrunk and saved as a plan.
     /// </exception>
-    public string Check() => new ScenarioSearch(this).Run();
+    public string Check() => Search(strategy: null, Settings.Jobs);
 
     /// <summary>
     /// Like <see cref="Check"/>, but a strategy orders the threads of the programs in the runs that look for
@@ -82,8 +82,7 @@ public sealed class ClusterScenario
     public string Explore(IEnumerable<IEventChoice> strategy)
     {
         ArgumentNullException.ThrowIfNull(strategy);
-        using var runs = strategy.GetEnumerator();
-        return new ScenarioSearch(this, runs).Run();
+        return Search(strategy, Settings.Jobs);
     }
 
     /// <summary>
@@ -119,6 +118,22 @@ public sealed class ClusterScenario
                 TestOverrides.RunAndCheck(cluster.Scenario.Services, () => Test(cluster));
             });
         }
+    }
+
+    private string Search(IEnumerable<IEventChoice>? strategy, int jobs)
+    {
+        using (var runs = strategy?.GetEnumerator())
+        {
+            var search = new ScenarioSearch(this, runs) { Jobs = jobs };
+            var summary = search.Run();
+            if (!search.RunsInterfere)
+            {
+                return summary;
+            }
+        }
+        return Search(strategy, jobs: 1) + "\nWarning: A run failed only beside other runs, so the search "
+            + "began again with one job. Runs seem to share a static field, a fixture or a file. Give each "
+            + "run its own, or set Jobs = 1.";
     }
 
     private void Invoke(object?[] arguments)

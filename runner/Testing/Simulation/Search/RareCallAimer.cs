@@ -21,23 +21,26 @@ internal sealed class RareCallAimer : IAimer
 
     private readonly Dictionary<ProcessHost, CallSighting> _previous = [];
     private readonly Dictionary<ServiceCall, CallSighting> _seen = [];
-    private readonly CallCoverage _coverage;
+    private readonly TraitTable _traits;
     private readonly Prng _random;
     private readonly double _scale;
     private ScenarioCase _way;    // the run with the aimed faults that have begun
 
-    /// <param name="coverage">The knowledge from earlier runs, which this run adds to.</param>
+    /// <param name="coverage">The knowledge from earlier runs, of which this run gets a copy.</param>
     /// <param name="one">The run.</param>
     /// <param name="faults">The number of faults to add on average.</param>
     /// <param name="random">Used for nothing else during the run.</param>
     public RareCallAimer(CallCoverage coverage, ScenarioCase one, double faults, Prng random)
     {
-        (_coverage, _way, _random) = (coverage, one, random);
-        _scale = faults / (coverage.BeginRun() is > 0 and var interest ? interest : FirstInterest);
+        (_traits, _way, _random) = (coverage.Traits.CopyForRun(), one, random);
+        _scale = faults / (coverage.InterestOfRun() is > 0 and var interest ? interest : FirstInterest);
     }
 
     /// <summary>Whether HTTP calls are also delayed and lose responses at random.</summary>
     public bool HasFlakyHttp { get; init; }
+
+    /// <summary>The calls that a fault could have hit, in order.</summary>
+    public List<CallFacts> Calls { get; } = [];
 
     public void Observe(ServiceCall call)
     {
@@ -46,8 +49,9 @@ internal sealed class RareCallAimer : IAimer
         {
             _way = _way with { Aimed = hits.ConvertAll(static hit => hit.Fault) };
         }
-        _previous[call.Host] = _seen[call] =
-            _coverage.See(call, _previous.GetValueOrDefault(call.Host), _way);
+        var previous = _previous.GetValueOrDefault(call.Host);
+        Calls.Add(new CallFacts(call, previous?.Facts, _way));
+        _previous[call.Host] = _seen[call] = _traits.See(Calls[^1], previous);
     }
 
     public AtCall? Choose(ServiceCall call, bool isAfter)
@@ -58,7 +62,7 @@ internal sealed class RareCallAimer : IAimer
         }
         var (point, side) = (seen.Point, isAfter ? CallSide.After : CallSide.Before);
         var chances = CallPoint.Effects
-            .Select(effect => _scale * _coverage.InterestOf(seen, side, effect))
+            .Select(effect => _scale * _traits.InterestOf(seen, side, effect))
             .ToList();
         var drawn = Math.Max(chances.Sum() / ChanceMax, 1) * _random.Below(Resolution) / Resolution;
         foreach (var (effect, chance) in CallPoint.Effects.Zip(chances))
@@ -66,12 +70,13 @@ internal sealed class RareCallAimer : IAimer
             drawn -= chance;
             if (drawn < 0)
             {
+                seen.Facts.Tries.Add((side, effect));
                 return seen.Try(side, effect, _random);
             }
         }
         var flaw = _random.Chance(1, 2) ? CallEffect.Delay : CallEffect.LoseResponse;
         return HasFlakyHttp && call.Kind == ServiceCallKind.Http && _random.Chance(1, FlakyOneIn)
-            && point.WeightOf(flaw, isAfter, _coverage.Allowed) > 0
+            && point.WeightOf(flaw, isAfter, _traits.Allowed) > 0
             ? point.Draw(flaw, isAfter, _random)
             : null;
     }

@@ -11,6 +11,8 @@ namespace Testbed.Testing.Simulation;
 /// </summary>
 internal sealed class RunSchedule(ScenarioSettings settings, ulong firstSeed)
 {
+    private const int AheadMax = 15;
+    private const int RunsPerStepAhead = 4;
     private const int EarlyRuns = 30;
     private const int GrowingRuns = 5;    // rare branches need large inputs, so the size grows fast
     private const int SessionsPerRun = 5;
@@ -22,14 +24,29 @@ internal sealed class RunSchedule(ScenarioSettings settings, ulong firstSeed)
     private readonly CallCoverage _coverage = new(settings.Faults);
 
     /// <summary>The most services that a run has had.</summary>
-    public int Machines { get; set; }
+    public int Machines { get; private set; }
 
     /// <summary>The run without faults.</summary>
     public ScenarioCase First =>
         new(firstSeed, Machines, $"{settings.StartSize}") { Faults = [], MayReorder = false, IsLean = true };
 
+    /// <summary>
+    /// Returns how many runs the schedule has learned when it chooses the run with this number. The runs in
+    /// between may go on at the same time. Early runs teach the most, so few of them overlap.
+    /// </summary>
+    /// <remarks>The result must not depend on the number of jobs, or the search would.</remarks>
+    public static int LearnedBefore(int number) =>
+        number < 2 ? number : number - Math.Min(1 + (number / RunsPerStepAhead), AheadMax);
+
+    /// <summary>Call for each run of <see cref="Next"/> that has passed, in their order.</summary>
+    public void Learn(Trial passed)
+    {
+        Machines = Math.Max(Machines, passed.Run.Services.Count);
+        _coverage.Learn(((RareCallAimer)passed.Run.Aimed.Aimer!).Calls);
+    }
+
     /// <summary>Returns the run with this number, counted from 0, and the chooser of its faults.</summary>
-    public (ScenarioCase Case, IAimer Aimer) Next(int number)
+    public (ScenarioCase Case, RareCallAimer Aimer) Next(int number)
     {
         var seed = firstSeed + (ulong)number;
         var random = Prng.ForUse(seed, NodeId.None, "search");

@@ -41,6 +41,12 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
     /// <summary>The counts of the runs that have passed, without repetitions.</summary>
     public RunTally Tally { get; } = new();
 
+    /// <inheritdoc cref="ScenarioSettings.Jobs"/>
+    public int Jobs { get; init; } = scenario.Settings.Jobs;
+
+    /// <summary>True if a run has failed only beside other runs. The search then has no verdict.</summary>
+    public bool RunsInterfere { get; private set; }
+
     public string Run()
     {
         using var culture = new CultureScope();
@@ -54,12 +60,18 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
     Task<FailedTrial?> ISearchSteps<FailedTrial>.NextFailure()
     {
         FailedTrial? failure = null;
-        while (failure is null && _runCount < _settings.MaxTest)
+        var queue = new TrialQueue(Jobs == 0 ? Environment.ProcessorCount : Jobs);
+        using (queue)
         {
-            _runCount++;
-            failure = Try(_schedule!, _runCount - 1) ?? FindRace();
+            while (failure is null && _runCount < _settings.MaxTest)
+            {
+                _runCount++;
+                failure = Try(_schedule!, queue, _runCount - 1) ?? FindRace();
+            }
         }
-        return Task.FromResult(failure);
+        RunsInterfere = queue.HasOverlapped && failure is { Trial: var failed }
+            && Trial.Of(scenario, failed.Case).Key != failed.Key;
+        return Task.FromResult(RunsInterfere ? null : failure);
     }
 
     /// <summary>A simulated failure is never an accident of the machine.</summary>
@@ -124,6 +136,10 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
         {
             throw new PlanException("RaceRunsMax must not be negative. With 0, no run holds a thread.");
         }
+        if (Jobs < 0)
+        {
+            throw new PlanException("Jobs must not be negative. With 0, each processor gets one job.");
+        }
         _schedule = new RunSchedule(_settings, first);
         SearchDriver.Run(this).GetAwaiter().GetResult();    // each step completes at once
         if (Tally.FaultsAtWork == 0 && _settings.Faults != ClusterFaults.None)
@@ -139,7 +155,7 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
     }
 
     /// <summary>Runs the case with this number, counted from 0. Returns null if it passes.</summary>
-    private FailedTrial? Try(RunSchedule schedule, int number)
+    private FailedTrial? Try(RunSchedule schedule, TrialQueue queue, int number)
     {
         // The search observes only the repetition of the first run, which finds all caches filled.
         var cold = number == 0 ? Trial.Of(scenario, schedule.First) : null;
@@ -147,12 +163,8 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
         {
             return FailureOf(cold, number);
         }
-        var (one, aimer) = schedule.Next(number);
-        var tried = Trial.Of(scenario, one, run =>
-        {
-            run.Aimed.Aimer = aimer;
-            _races.Observe(run);
-        });
+        QueueRuns(schedule, queue, learnedCount: number);
+        var tried = queue.Take();
         if (cold is not null && tried.Key is not null)
         {
             return new(tried, "Run 1 passed, but its repetition failed") { Advice = Repetition.Advice };
@@ -163,7 +175,8 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
         {
             return failure;
         }
-        schedule.Machines = Math.Max(schedule.Machines, tried.Run.Services.Count);
+        schedule.Learn(tried);
+        QueueRuns(schedule, queue, learnedCount: number + 1);
         _races.Learn(tried, number + 1);
         Tally.Add(tried.Run.Journal.Tally);
         if (_lagCheckCount < LagChecksMax || number == _settings.MaxTest - 1)
@@ -172,6 +185,20 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
         }
         _ticks += tried.Run.World.Now.Ticks;
         return null;
+    }
+
+    private void QueueRuns(RunSchedule schedule, TrialQueue queue, int learnedCount)
+    {
+        var number = learnedCount + queue.Count;
+        for (; number < _settings.MaxTest && RunSchedule.LearnedBefore(number) <= learnedCount; number++)
+        {
+            var (one, aimer) = schedule.Next(number);
+            queue.Add(() => Trial.Of(scenario, one, run =>
+            {
+                run.Aimed.Aimer = aimer;
+                _races.Observe(run);
+            }));
+        }
     }
 
     /// <summary>Repeats the run with more time, because many frameworks commit on a timer.</summary>
