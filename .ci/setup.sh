@@ -87,6 +87,15 @@ install_seaweedfs() {
             retry micromamba create -q -y -p "$folder" --override-channels -c conda-forge seaweedfs; }
 }
 
+# Debian has no MongoDB. The folder comes last on the PATH, because it has other programs too.
+install_mongodb() {
+    local folder=$PWD/artifacts/mongodb
+    export PATH=$PATH:$folder/bin
+    command -v mongod >/dev/null ||
+        { command -v micromamba >/dev/null &&
+            retry micromamba create -q -y -p "$folder" --override-channels -c conda-forge mongodb; }
+}
+
 install_node_client() {
     retry npm ci --prefix tests/Interop/node --no-audit --no-fund
 }

@@ -15,6 +15,11 @@ internal static class ServerHolder
             Console.Write(CaptureBugTests.PassAndHash(way, int.Parse(runs)));
             return;
         }
+        if (args is [nameof(MongoBugTests), var mongoWay])
+        {
+            Console.Write(MongoBugTests.PassAndHash(mongoWay, jobs: 2));
+            return;
+        }
         using var postgres = PostgresLauncher.Rent(sharedServer: null);
         using var redis = RedisLauncher.Rent(sharedServer: null);
         Console.WriteLine($"{FolderOf(postgres)}\t{FolderOf(redis)}");

@@ -12,9 +12,10 @@ internal enum Need
     Long = 1 << 0,
     Postgres = 1 << 1,
     Redis = 1 << 2,
+    Mongo = 1 << 3,
 }
 
-/// <summary>CI installs both servers, so a missing server fails its tests there.</summary>
+/// <summary>CI installs PostgreSQL and Redis, so a missing one fails its tests there.</summary>
 internal static class Needs
 {
     private const string DebianPostgres = "/usr/lib/postgresql";
@@ -27,6 +28,8 @@ internal static class Needs
             ? null
             : "PostgreSQL is not installed: apt-get install postgresql",
         Need.Redis => IsCi() || HasRedis() ? null : "Redis is not installed: apt-get install redis-server",
+        Need.Mongo =>
+            IsOnPath("mongod") ? null : "MongoDB is not installed: conda install -c conda-forge mongodb",
         _ => throw new ArgumentOutOfRangeException(nameof(need)),
     };
 

@@ -14,6 +14,8 @@ internal sealed class ClientFailures
     public const string Http = "HTTP";
     public const string Kafka = "Kafka";
 
+    private const string MongoTimeouts = "*selecting a server*|Timed out waiting for a connection*";
+
     private readonly HashSet<string> _failed = [];
 
     public bool HasAny => _failed.Count > 0;
@@ -39,6 +41,8 @@ internal sealed class ClientFailures
         (HttpRequestException { StatusCode: null }, _) => Http,
         (KafkaException { Error.Code: ErrorCode.Local_TimedOut or ErrorCode.Local_Transport }, _) => Kafka,
         (_, "RedisTimeoutException" or "RedisConnectionException") => ServerProduct.Redis.Name,
+        (_, "MongoConnectionException" or "MongoConnectionPoolPausedException") => ServerProduct.Mongo.Name,
+        (TimeoutException, _) when Wildcards.Match(MongoTimeouts, error.Message) => ServerProduct.Mongo.Name,
         ({ InnerException: not null }, "NpgsqlException") => ServerProduct.Postgres.Name,
 
         // The classes 53 and 57 are for missing resources, cancellations and shutdowns.

@@ -11,6 +11,8 @@ internal sealed class CoverageGaps
 {
     private readonly HashSet<(ServiceCallKind Kind, string Target)> _called = [];
     private readonly HashSet<(ServiceCallKind Kind, string Target)> _hit = [];
+    private readonly HashSet<string> _readCollections = [];
+    private readonly HashSet<string> _foundCollections = [];
 
     public HashSet<ICoveredProgram> Programs { get; } = [];
 
@@ -33,11 +35,28 @@ internal sealed class CoverageGaps
 
     public void OnFault(ServiceCall call) => _hit.Add((call.Kind, call.Target));
 
+    /// <summary>MongoDB takes a misspelled collection for an empty one.</summary>
+    public void OnCollectionRead(string name, bool exists)
+    {
+        _readCollections.Add(name);
+        if (exists)
+        {
+            _foundCollections.Add(name);
+        }
+    }
+
+    /// <summary>Names the collections that the test has read, and that never existed.</summary>
+    public IEnumerable<string> MissingCollections() => _readCollections.Except(_foundCollections)
+        .Order(StringComparer.Ordinal)
+        .Select(static name => $"The test read the collection {name}, which did not exist. Check its name.");
+
     public void Add(CoverageGaps other)
     {
         _called.UnionWith(other._called);
         _hit.UnionWith(other._hit);
         Notes.UnionWith(other.Notes);
+        _readCollections.UnionWith(other._readCollections);
+        _foundCollections.UnionWith(other._foundCollections);
         Programs.UnionWith(other.Programs);
         EnteredCatches.UnionWith(other.EnteredCatches);
         UsersAbovePolicies.UnionWith(other.UsersAbovePolicies);

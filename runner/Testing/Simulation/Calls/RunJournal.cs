@@ -96,6 +96,11 @@ internal sealed class RunJournal(World world, Plan plan, IReadOnlyList<IRunServi
         return isAgain;
     }
 
+    /// <summary>
+    /// Tells what a server has done by itself. The story treats it as it treats a rebalance.
+    /// </summary>
+    public void OnServerEvent(string words) => Add(AtCall.TestNode, EntryKind.Group, words);
+
     public void OnRevoked(ProcessHost host, IReadOnlyList<TopicPartition> partitions, bool isLost)
     {
         if (partitions.Count > 0)

@@ -15,7 +15,9 @@ internal sealed record ServerProduct(string Name, int DefaultPort, string Client
     public static ServerProduct Redis { get; } =
         new("Redis", 6_379, "StackExchange.Redis*|Pipelines.Sockets.Unofficial", "UseRedis");
 
-    public static IReadOnlyList<ServerProduct> All { get; } = [Postgres, Redis];
+    public static ServerProduct Mongo { get; } = new("MongoDB", 27_017, "MongoDB.Driver*", "UseMongo");
+
+    public static IReadOnlyList<ServerProduct> All { get; } = [Postgres, Redis, Mongo];
 
     /// <summary>Returns the product whose client library holds a shim's site, or null.</summary>
     public static ServerProduct? OfClient(string site) =>

@@ -51,6 +51,7 @@ internal sealed class Supervisor(World world, FailingCalls failing, int node)
         || (error.InnerException is { } cause && IsOfLostServer(cause));
 
     /// <summary>A program has its own copy of these types, so only the name tells.</summary>
-    private static bool IsOfDatabase(Type? type) =>
-        type is not null && (type.Name is "DbException" or "RedisException" || IsOfDatabase(type.BaseType));
+    private static bool IsOfDatabase(Type? type) => type is not null
+        && (type.Name is "DbException" or "RedisException" or "MongoException"
+            || IsOfDatabase(type.BaseType));
 }

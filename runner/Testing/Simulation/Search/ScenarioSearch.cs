@@ -41,6 +41,9 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
     /// <summary>The counts of the runs that have passed, without repetitions.</summary>
     public RunTally Tally { get; } = new();
 
+    /// <summary>The hashes of those runs, in order.</summary>
+    public List<ulong> Hashes { get; } = [];
+
     /// <inheritdoc cref="ScenarioSettings.Jobs"/>
     public int Jobs { get; init; } = scenario.Settings.Jobs;
 
@@ -147,7 +150,7 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
             _warnings.Add("No fault met any work, so the test says little about faults. Check that the "
                 + "services get inputs, wait with RunUntilQuiet, and allow more Faults or runs.");
         }
-        _warnings.AddRange(_races.Warnings());
+        _warnings.AddRange(_races.Warnings().Concat(Tally.Gaps.MissingCollections()));
         var notes = Tally.Notes().Concat(_races.Notes());
         return $"Ok, passed {CallWords.Count(_settings.MaxTest, "run")} from seed {first}, with "
             + $"{CallWords.Count(Tally.Faults, "fault")} in {_ticks / TimeSpan.TicksPerSecond} s of virtual "
@@ -178,6 +181,7 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
         schedule.Learn(tried);
         QueueRuns(schedule, queue, learnedCount: number + 1);
         _races.Learn(tried, number + 1);
+        Hashes.Add(tried.Hash);
         Tally.Add(tried.Run.Journal.Tally);
         if (_lagCheckCount < LagChecksMax || number == _settings.MaxTest - 1)
         {
@@ -293,6 +297,10 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
     private ClusterPropertyException ReportOf(FailedTrial failure)
     {
         var headline = $"{failure.Headline}. {failure.Advice}".TrimEnd();
+        if (failure.Trial.Run.Journal.Tally is { Faults: 0 } calm)
+        {
+            _warnings.AddRange(calm.Gaps.MissingCollections());
+        }
         var text = new FailureReport(scenario, failure.Trial).Write(headline, _warnings);
         return new ClusterPropertyException(text, failure.Trial.Run.Error);
     }

@@ -56,6 +56,9 @@ internal abstract class BridgedServer : ICalledServer, IConnectionHost, IDisposa
     /// </summary>
     public CallFailure? Outage => World.Now < _downUntil ? _downHow : null;
 
+    /// <summary>True while the server holds the locks of a client that is gone.</summary>
+    public virtual bool HasOrphans => Sessions.Exists(static one => one.IsOrphan);
+
     string ICalledServer.Name => Product.Name;
 
     private World World => Host.World;

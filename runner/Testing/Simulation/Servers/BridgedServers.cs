@@ -17,7 +17,7 @@ internal sealed class BridgedServers : IDisposable
     public Func<string, string?> Variable { get; set; } = Environment.GetEnvironmentVariable;
 
     /// <summary>True while a server holds the locks of a client that is gone.</summary>
-    public bool HasOrphans => _all.Exists(static server => server.Sessions.Any(static one => one.IsOrphan));
+    public bool HasOrphans => _all.Exists(static server => server.HasOrphans);
 
     public static BridgedServers Of(PartSet parts) => parts.Get(static () => new BridgedServers());
 

@@ -72,5 +72,8 @@ internal sealed class RealLink : IDisposable
         return false;
     }
 
+    /// <summary>Gives up on the server. Nothing is sent or received any more.</summary>
+    public void Shut() => IsClosed = true;
+
     public void Dispose() => _socket.Dispose();
 }

@@ -112,6 +112,10 @@ internal static class SocketShims
                 return socket.Connect(to, cancellation);
             case ("ConnectAsync", [EndPoint to, CancellationToken]):
                 return new ValueTask(socket.Connect(to, cancellation));
+            case ("BeginConnect", [EndPoint to, var callback, var state]):
+                return TaskToAsyncResult.Begin(socket.Connect(to, default), (AsyncCallback?)callback, state);
+            case ("EndConnect", [IAsyncResult begun]):
+                return TaskToAsyncResult.End<int>(begun);
             case ("ConnectAsync", [SocketAsyncEventArgs call]):
                 return Complete(call, socket.Connect(call.RemoteEndPoint!, cancellation));
             case ("ReceiveAsync", [SocketAsyncEventArgs call]):

@@ -58,6 +58,18 @@ internal sealed class StreamShell() : NetworkStream(null!)
     public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken token) =>
         WriteAsync(buffer.AsMemory(offset, count), token).AsTask();
 
+    public override IAsyncResult BeginRead(
+        byte[] buffer, int offset, int count, AsyncCallback? callback, object? state) =>
+        TaskToAsyncResult.Begin(ReadAsync(buffer, offset, count, default), callback, state);
+
+    public override int EndRead(IAsyncResult asyncResult) => TaskToAsyncResult.End<int>(asyncResult);
+
+    public override IAsyncResult BeginWrite(
+        byte[] buffer, int offset, int count, AsyncCallback? callback, object? state) =>
+        TaskToAsyncResult.Begin(WriteAsync(buffer, offset, count, default), callback, state);
+
+    public override void EndWrite(IAsyncResult asyncResult) => TaskToAsyncResult.End(asyncResult);
+
     [SuppressMessage("Usage", "CA2215", Justification = "The base class has no socket.")]
     protected override void Dispose(bool disposing)
     {

@@ -8,7 +8,8 @@ namespace KafkaTests;
 
 public sealed class GreetingTests
 {
-    [ClusterProperty(MaxTest = 50, VariedInputs = true)]
+    // Jobs = 0 makes runs on all processors at once, so keep the state of a run out of static fields.
+    [ClusterProperty(MaxTest = 50, Jobs = 0, VariedInputs = true)]
     public void Every_name_is_greeted_despite_faults(SimulatedCluster cluster, Distinct<string> names)
     {
         // A commit can fail during a rebalance. The worker then ends, and its supervisor starts it again.

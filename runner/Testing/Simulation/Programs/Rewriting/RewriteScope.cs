@@ -37,7 +37,7 @@ internal static class RewriteScope
     private const string Trusted = "System.*|netstandard|mscorlib|Microsoft.*|Azure.*|AWSSDK.*|Grpc.*|Npgsql*"
         + "|StackExchange.*|RESPite*|Pipelines.*|Dapper*|Newtonsoft.*|NJsonSchema*|Google.*|Avro"
         + "|MessagePack*|YamlDotNet|Confluent.*|Serilog*|NLog*|log4net|OpenTelemetry*|Prometheus*|AutoMapper*"
-        + "|protobuf-net*|Autofac*|FastExpressionCompiler*|Spectre.*|Humanizer*";
+        + "|protobuf-net*|Autofac*|FastExpressionCompiler*|Spectre.*|Humanizer*|MongoDB.*|DnsClient";
 
     /// <summary>Coverage tools add these types, which must write to real files.</summary>
     private const string Coverage = "Coverlet.Core.Instrumentation*|Microsoft.CodeCoverage.*|AltCover.*";

@@ -28,7 +28,8 @@ internal static class Refusals
     public static void Network(string member, string site) => Refuse(
         member,
         site,
-        "Only Kafka clients, HttpClient, Npgsql and StackExchange.Redis reach the simulated network. "
+        "Only Kafka clients, HttpClient, Npgsql, MongoDB.Driver and StackExchange.Redis reach the simulated "
+            + "network. "
             + (Wildcards.Match(OtherDatabases, site) ? UseSqlite : UseFake));
 
     [Precedes("System.Diagnostics.Process::Start")]

@@ -3,6 +3,8 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
+using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -53,6 +55,13 @@ internal sealed class PrivateServer : IDisposable
         var path = Path.GetFullPath(Path.Combine(temporaryFolder, name));
         var fits = Encoding.UTF8.GetByteCount(path) <= FolderBytesMax;
         return fits || OperatingSystem.IsWindows() ? path : Path.Combine("/tmp", name);
+    }
+
+    public static IPEndPoint FreeLoopbackPort()
+    {
+        using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        probe.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        return (IPEndPoint)probe.LocalEndPoint!;
     }
 
     /// <summary>Prepares a process that the user's language and PostgreSQL settings do not reach.</summary>

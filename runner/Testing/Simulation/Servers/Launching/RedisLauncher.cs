@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 
@@ -60,9 +59,7 @@ internal static class RedisLauncher
     /// <summary>Redis for Windows has no Unix sockets. A password keeps other users out.</summary>
     private static (ServerAddress Address, string[] Options) OnLoopback()
     {
-        using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        probe.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        var (free, password) = ((IPEndPoint)probe.LocalEndPoint!, RandomNumberGenerator.GetHexString(32));
+        var (free, password) = (PrivateServer.FreeLoopbackPort(), RandomNumberGenerator.GetHexString(32));
         var address = new ServerAddress(free, "", password, "0", IsPrivate: true);
         return (address, ["--bind", "127.0.0.1", "--port", $"{free.Port}", "--requirepass", password]);
     }

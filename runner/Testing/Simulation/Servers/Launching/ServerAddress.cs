@@ -6,7 +6,7 @@ namespace Testbed.Testing.Simulation;
 /// <param name="EndPoint">A Unix socket, an IP address or a host name.</param>
 /// <param name="User">Empty for the default user of Redis.</param>
 /// <param name="Password">Empty if the server asks for none.</param>
-/// <param name="Database">A name for PostgreSQL, and a number for Redis.</param>
+/// <param name="Database">A name for PostgreSQL, a number for Redis, and MongoDB's authSource.</param>
 /// <param name="IsPrivate">True if Testbed has started the server, and only one run uses it.</param>
 internal sealed record ServerAddress(
     EndPoint EndPoint, string User, string Password, string Database, bool IsPrivate)

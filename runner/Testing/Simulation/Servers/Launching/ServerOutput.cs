@@ -13,6 +13,7 @@ namespace Testbed.Testing.Simulation;
 internal sealed class ServerOutput
 {
     private const string ReadyWords = "ready to accept connections";    // of PostgreSQL, Redis and Valkey
+    private const string MongoReadyWords = "Waiting for connections";
     private const int LinesMax = 20;
 
     private readonly Queue<string> _lines = [];    // also the lock of all fields
@@ -86,7 +87,8 @@ internal sealed class ServerOutput
             {
                 _lines.Dequeue();
             }
-            _isReady |= line.Contains(ReadyWords, StringComparison.OrdinalIgnoreCase);
+            _isReady |= line.Contains(ReadyWords, StringComparison.OrdinalIgnoreCase)
+                || line.Contains(MongoReadyWords, StringComparison.Ordinal);
             Monitor.PulseAll(_lines);
         }
     }

@@ -16,6 +16,9 @@ namespace Testbed.Testing.Simulation;
 internal sealed record ServerPrograms(
     string Product, int VersionMin, string Variable, ServerPackages Packages)
 {
+    /// <summary>Installs a server that Linux distributions do not offer.</summary>
+    public string? LinuxCommand { get; init; }
+
     /// <summary>The folders on the PATH, and then those that a shell would have there.</summary>
     public static IEnumerable<string> CommonFolders() =>
         (Environment.GetEnvironmentVariable("PATH") ?? "")
@@ -80,6 +83,10 @@ internal sealed record ServerPrograms(
         if (OperatingSystem.IsMacOS())
         {
             return $"brew install {Packages.Homebrew}";
+        }
+        if (LinuxCommand is not null)
+        {
+            return LinuxCommand;
         }
         if (File.Exists("/etc/alpine-release"))
         {

@@ -70,6 +70,31 @@ internal sealed class SharedAddresses
         return new ServerAddress(parts.EndPointOf(host, port), user, password, database, IsPrivate: false);
     }
 
+    public static ServerAddress OfMongo(string value)
+    {
+        var parts = new SharedAddresses(MongoLauncher.Variable, "mongodb://user:password@localhost:27017");
+        if (value.Split('?')[0].Split('@')[^1].Contains(','))
+        {
+            throw parts.Invalid("names several servers, but Testbed needs only the primary");
+        }
+        if (!parts.TryReadUrl(value.Trim(), "mongodb"))
+        {
+            throw parts.Invalid("does not start with mongodb://");
+        }
+        if (parts.Get("tls", "ssl")?.ToLowerInvariant() is not (null or "false"))
+        {
+            throw parts.Invalid(NoTls);
+        }
+        if (parts.Get("authmechanism")?.ToUpperInvariant() is not (null or "DEFAULT" or "SCRAM-SHA-256"))
+        {
+            throw parts.Invalid("has an authMechanism other than SCRAM-SHA-256");
+        }
+        var (host, port) = parts.HostAndPort(ServerProduct.Mongo.DefaultPort);
+        var (user, password) = (parts.Get("user") ?? "", parts.Get("password") ?? "");
+        var source = parts.Get("authsource", "database") ?? "admin";
+        return new ServerAddress(parts.EndPointOf(host, port), user, password, source, IsPrivate: false);
+    }
+
     private bool TryReadUrl(string value, params string[] schemes)
     {
         if (value.Split("://") is not [var scheme, _, ..] || !scheme.All(char.IsAsciiLetter))

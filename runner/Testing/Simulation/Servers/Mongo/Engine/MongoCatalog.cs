@@ -1,0 +1,124 @@
+using System;
+using System.Collections.Generic;
+using System.IO.Hashing;
+using System.Linq;
+using System.Text;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Describes the server and its databases, without the facts that differ between runs.</summary>
+internal sealed class MongoCatalog(RealMongo real, MongoClock clock)
+{
+    private const string HelloFields = "max*|minWireVersion|logicalSessionTimeoutMinutes|readOnly|ok";
+    private const string StableFigures = "db|ns|collections|views|objects|count|indexes|nindexes|capped|max"
+        + "|maxSize|size|dataSize|avgObjSize|scaleFactor|ok";
+
+    private BsonFields Build => field ??= real.Link.Demand(MongoLink.Admin, BsonFields.Of("buildInfo", 1));
+
+    public static BsonScalar UuidOf(string collection) =>
+        BsonScalar.Uuid(XxHash128.Hash(Encoding.UTF8.GetBytes(collection)));
+
+    /// <summary>Answers a command of the kind Local.</summary>
+    public BsonFields Describe(MongoCommand command, BridgedSession session) => command.Name switch
+    {
+        "hello" or "ismaster" => Hello(command, session),
+        "buildinfo" => Only(Build, "version*|gitVersion|modules|bits|maxBsonObjectSize|ok"),
+        "serverstatus" => new()
+        {
+            ["host"] = session.Dialed.Host,
+            ["version"] = Build["version"],
+            ["process"] = "mongod",
+            ["localTime"] = clock.Date,
+            ["ok"] = 1.0,
+        },
+        _ => MongoReplies.Ok(),
+    };
+
+    /// <summary>Answers a command of the kind Catalog.</summary>
+    public BsonFields List(MongoCommand command)
+    {
+        if (command.Name == "listdatabases")
+        {
+            return Databases(command.Body.Document("filter") ?? new());
+        }
+        command.Body.Remove("cursor");    // the server then gives all in one batch
+        var reply = real.Send(command);
+        if (reply.Document("cursor") is not { } cursor)
+        {
+            reply.Change<string>(reply.Has("db") ? "db" : "ns", real.WithOwnNames);
+            return reply.IsTrue("ok") ? WithoutSizes(reply) : reply;
+        }
+        var entries = MongoReplies.BatchOf(reply);
+        if (command.Name == "listcollections")
+        {
+            entries.Sort(static (one, other) => string.CompareOrdinal(one.Text("name"), other.Text("name")));
+            entries.ForEach(
+                one => one.Document("info")?.Change<object>("uuid", _ => UuidOf(one.Text("name"))));
+        }
+        entries.ForEach(static index => MongoExpiry.Mirror(index));
+        cursor["firstBatch"] = BsonFields.ListOf(entries);
+        cursor.Change<string>("ns", real.WithOwnNames);
+        return reply;
+    }
+
+    /// <summary>Returns all collections that exist.</summary>
+    public List<MongoPlace> Collections() =>
+    [
+        .. from database in real.Databases.Order(StringComparer.Ordinal)
+           let listed = real.Send(database, new() { ["listCollections"] = 1, ["nameOnly"] = true })
+           from entry in MongoReplies.BatchOf(listed)
+           select new MongoPlace(database, entry.Text("name")),
+    ];
+
+    private static BsonFields Only(BsonFields document, string names)
+    {
+        var part = new BsonFields();
+        part.Items.AddRange(document.Items.Where(one => Wildcards.Match(names, one.Name)));
+        return part;
+    }
+
+    /// <summary>The sizes of files depend on the real time of checkpoints.</summary>
+    private static BsonFields WithoutSizes(BsonFields figures)
+    {
+        var stable = Only(figures, StableFigures);
+        Only(figures, "*Size").Items.ForEach(one => stable[one.Name] ??= 0);
+        return stable;
+    }
+
+    /// <summary>
+    /// Without a topologyVersion, drivers poll. Without a compressor, they send plain bytes.
+    /// </summary>
+    private BsonFields Hello(MongoCommand command, BridgedSession session)
+    {
+        var hello = Only(real.Hello, HelloFields);
+        hello[command.Name == "hello" ? "isWritablePrimary" : "ismaster"] = true;
+        hello["helloOk"] = true;
+        hello["secondary"] = false;
+        hello["setName"] = MongoLauncher.SetName;
+        hello["setVersion"] = 1;
+        hello["hosts"] = BsonFields.ListOf($"{session.Dialed}");
+        hello["primary"] = $"{session.Dialed}";
+        hello["lastWrite"] = BsonFields.Of("lastWriteDate", clock.Date);
+        hello["localTime"] = clock.Date;
+        hello["connectionId"] = session.Number;
+        return hello;
+    }
+
+    private BsonFields Databases(BsonFields filter)
+    {
+        var all = Collections().Select(static place => place.Database)
+            .Union([MongoLink.Admin, "config", "local"])
+            .Order(StringComparer.Ordinal)
+            .Select(
+                static name => new BsonFields { ["name"] = name, ["sizeOnDisk"] = 0L, ["empty"] = false });
+        var source = BsonFields.Of("$documents", BsonFields.ListOf(all));
+        var reply = real.Send(MongoLink.Admin, new()
+        {
+            ["aggregate"] = 1,
+            ["pipeline"] = BsonFields.ListOf(source, BsonFields.Of("$match", filter)),
+            ["cursor"] = BsonFields.Of("batchSize", int.MaxValue),
+        });
+        var found = BsonFields.ListOf(MongoReplies.BatchOf(reply));
+        return reply.IsTrue("ok") ? new() { ["databases"] = found, ["totalSize"] = 0L, ["ok"] = 1.0 } : reply;
+    }
+}

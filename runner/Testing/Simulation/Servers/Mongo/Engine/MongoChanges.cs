@@ -1,0 +1,82 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Gives the events of change streams virtual times and resume tokens.</summary>
+/// <remarks>
+/// <code>token   "82" | cluster time, 16 hexadecimal digits | number of the event, 8 digits</code>
+/// The number 0 stands for the position before all events of that time. A real token starts in the same way.
+/// </remarks>
+internal sealed class MongoChanges(RealMongo real, MongoClock clock)
+{
+    private const string Data = "_data";
+    private const string StartTime = "startAtOperationTime";
+    private const int UserHashBytes = 32;
+
+    private readonly Dictionary<string, string> _tokens = [];            // by the text of the real token
+    private readonly Dictionary<string, BsonFields> _realTokens = [];    // by the text of the virtual one
+
+    /// <summary>The position after all changes so far.</summary>
+    public BsonFields EndToken => TokenOf(clock.Current + 1, 0);
+
+    /// <summary>Returns the cluster time of a real or virtual token; -1 if it is no token.</summary>
+    public static long TimeOf(BsonFields? token) => token?.Text(Data) is { Length: >= 18 } text
+        && long.TryParse(text.AsSpan(2, 16), NumberStyles.HexNumber, null, out var time) ? time : -1;
+
+    /// <summary>
+    /// Gives a new stream its real start. Returns its position, or null if that is unknown.
+    /// </summary>
+    public BsonFields? TranslateStart(BsonFields options)
+    {
+        var starts =
+            options.Items.FindAll(static one => one.Name is "resumeAfter" or "startAfter" or StartTime);
+        switch (starts)
+        {
+            case [(var name, BsonFields token)] when _realTokens.TryGetValue(token.Text(Data), out var known):
+                options[name] = known;
+                return token;
+            case [(var name, BsonFields token)]:
+                options.Remove(name);
+                var isPosition = TokenOf(TimeOf(token), 0).Text(Data) == token.Text(Data);
+                return isPosition ? StartAt(options, TimeOf(token)) : null;
+            case [(StartTime, BsonScalar { Kind: BsonKind.Timestamp } time)]:
+                return StartAt(options, time.Number);
+            case []:
+                return StartAt(options, clock.Current + 1);
+            default:
+                return null;
+        }
+    }
+
+    public void Translate(BsonFields change)
+    {
+        var realToken = change.Document("_id")!;    // the server fails a pipeline that changes it
+        var (time, wallMs) = clock.OfChange(TimeOf(realToken));
+        if (!_tokens.TryGetValue(realToken.Text(Data), out var token))
+        {
+            token = TokenOf(time, _tokens.Count + 1).Text(Data);
+            _tokens.Add(realToken.Text(Data), token);
+            _realTokens.Add(token, realToken);
+        }
+        change["_id"] = BsonFields.Of(Data, token);
+        change.Change<BsonScalar>("clusterTime", _ => BsonScalar.Timestamp(time));
+        change.Change<BsonScalar>("wallTime", _ => BsonScalar.Date(wallMs));
+        change.Document("lsid")?.Change<BsonScalar>("id", real.SessionIdOf);
+        change.Document("lsid")?.Change<BsonScalar>("uid", _ => BsonScalar.Binary(new byte[UserHashBytes]));
+        change.Document("ns")?.Change<string>("db", real.WithOwnNames);
+        change.Document("to")?.Change<string>("db", real.WithOwnNames);
+        var collection = change.Document("ns")?.Text("coll") ?? "";
+        change.Change<BsonScalar>("collectionUUID", _ => MongoCatalog.UuidOf(collection));
+    }
+
+    private static BsonFields TokenOf(long time, int number) =>
+        BsonFields.Of(Data, $"82{time:X16}{number:X8}");
+
+    private BsonFields StartAt(BsonFields options, long time)
+    {
+        options[StartTime] = BsonScalar.Timestamp(clock.RealStartOf(time));
+        return TokenOf(time, 0);
+    }
+}

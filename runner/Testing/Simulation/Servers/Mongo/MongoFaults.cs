@@ -1,0 +1,101 @@
+using System;
+using System.Collections.Generic;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// Gives faults the errors and the labels that decide whether a driver or a program retries.
+/// </summary>
+internal sealed class MongoFaults(MongoTransactions transactions, BridgedServer server)
+{
+    private const string Transient = "TransientTransactionError";
+    private const string Retryable = "RetryableWriteError";
+    private const long StuckMs = 1_000;
+    private const int QuickConflictsMax = 20;
+    private const long ConflictMsMax = 2_000;
+    private const int AgePerDelay = 8;
+
+    private readonly HashSet<(string Session, long? Number)> _losingAgain = [];
+
+    /// <summary>Returns an error that the command could get, and gives it the effect of that error.</summary>
+    public BsonFields Fail(MongoCommand command, CallFailure how)
+    {
+        var (open, isBusy) = (transactions.Of(command), how == CallFailure.Throttled);
+
+        // The retry of a commit that has taken effect must never look like an abort.
+        if (command.Kind == MongoCommandKind.Commit && (open is null || isBusy))
+        {
+            return MongoReplies.Error(MongoCode.NotWritablePrimary, "not primary", Retryable);
+        }
+        if (open is not null)
+        {
+            transactions.Abort(open);
+        }
+        return command.IsInTransaction ? Aborted(command, isBusy) : Refused(command, isBusy);
+    }
+
+    /// <summary>
+    /// Called for each call that is carried out. A driver hides one lost response by its retry. A longer
+    /// break also loses the second response, and only then the program cannot know the outcome.
+    /// </summary>
+    public void OnExecuted(MongoCommand command, ServiceCall call)
+    {
+        var write = (command.Session, command.TransactionNumber);
+        if (_losingAgain.Remove(write))
+        {
+            call.LosesResponse = true;
+        }
+        else if (call.LosesResponse && write.TransactionNumber is not null
+            && server.Random("mongo retries").Chance(2, 3))
+        {
+            _losingAgain.Add(write);
+        }
+    }
+
+    /// <summary>
+    /// Called for each WriteConflict. Returns the time that its response takes. WithTransaction retries
+    /// without a pause, so the transaction of a killed process would cost thousands of commands.
+    /// </summary>
+    public long OnConflict(MongoCommand command, ServiceCall? call)
+    {
+        if (transactions.RivalsOf(command) is not [var oldest, ..] rivals)
+        {
+            return 0;
+        }
+        var (host, ageMs) = (server.Host, server.Host.World.Now.MsSince(oldest.BeganAt));
+        rivals.ForEach(rival => host.Aimed.Races.OnBlocked(call, rival.Client));
+        if (ageMs > StuckMs || !oldest.Client.Calls.IsLive)
+        {
+            host.Aimed.Races.OnWaitTimedOut(call);
+        }
+        oldest.ConflictCount++;
+        return oldest.ConflictCount > QuickConflictsMax ? Math.Min(ageMs / AgePerDelay, ConflictMsMax) : 0;
+    }
+
+    private static BsonFields Aborted(MongoCommand command, bool isBusy)
+    {
+        if (isBusy)
+        {
+            return MongoReplies.Error(MongoCode.LockTimeout, "Unable to acquire lock within 5ms", Transient);
+        }
+        return command.Kind == MongoCommandKind.Write
+            ? MongoReplies.Error(MongoCode.WriteConflict, "Write conflict during plan execution", Transient)
+            : MongoReplies.Error(MongoCode.NoSuchTransaction, "Transaction has been aborted.", Transient);
+    }
+
+    private static BsonFields Refused(MongoCommand command, bool isBusy)
+    {
+        const MongoCode Election = MongoCode.InterruptedDueToReplStateChange;
+        const string Interrupted = "operation was interrupted";
+        string[] labels = command.TransactionNumber is null ? [] : [Retryable];
+        return (command.Kind, isBusy) switch
+        {
+            (MongoCommandKind.More, _) =>
+                MongoReplies.Error(Election, Interrupted, "ResumableChangeStreamError"),
+            (_, true) => MongoReplies.Error(Election, Interrupted, labels),
+            (MongoCommandKind.Write, _) => MongoReplies.Error(MongoCode.OutOfDiskSpace, "out of disk space"),
+            _ => MongoReplies.Error(MongoCode.ExceededMemoryLimit, "operation exceeded memory limit"),
+        };
+    }
+}

@@ -1,0 +1,69 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Builds and reads the responses to commands.</summary>
+internal static class MongoReplies
+{
+    public static BsonFields Ok() => BsonFields.Of("ok", 1.0);
+
+    public static BsonFields Error(MongoCode code, string message, params string[] labels)
+    {
+        var reply = new BsonFields
+        {
+            ["ok"] = 0.0, ["errmsg"] = message, ["code"] = (int)code, ["codeName"] = $"{code}",
+        };
+        if (labels is not [])
+        {
+            reply["errorLabels"] = BsonFields.ListOf(labels);
+        }
+        return reply;
+    }
+
+    /// <summary>Returns the error of the command or of its first failed statement; null for none.</summary>
+    public static BsonFields? ErrorOf(BsonFields reply)
+    {
+        if (!reply.IsTrue("ok"))
+        {
+            return reply;
+        }
+        return reply.IsTrue("nErrors")
+            ? BatchOf(reply).Find(static result => !result.IsTrue("ok"))
+            : reply.Documents("writeErrors").FirstOrDefault();
+    }
+
+    public static MongoCode? CodeOf(BsonFields reply) => (MongoCode?)ErrorOf(reply)?.Number("code");
+
+    /// <summary>Returns 0 if the response has no cursor, or if the cursor has ended.</summary>
+    public static long CursorIdOf(BsonFields reply) => reply.Document("cursor")?.Number("id") ?? 0;
+
+    public static List<BsonFields> BatchOf(BsonFields reply) =>
+        reply.Document("cursor") is { } cursor ? cursor.Documents(BatchName(cursor)) : [];
+
+    public static string BatchName(BsonFields cursor) => cursor.Has("nextBatch") ? "nextBatch" : "firstBatch";
+
+    /// <summary>Returns how many documents a write has matched or added; null if it does not say.</summary>
+    public static long? CountOf(BsonFields reply) =>
+        (reply.Document("lastErrorObject") ?? reply).Number("n")
+        ?? (reply.Number("nInserted") + reply.Number("nMatched") + reply.Number("nUpserted")
+            + reply.Number("nDeleted"));
+}
+
+/// <summary>The error codes that the bridge gives or looks for, with MongoDB's names.</summary>
+internal enum MongoCode
+{
+    Unauthorized = 13,
+    LockTimeout = 24,
+    CursorNotFound = 43,
+    MaxTimeMSExpired = 50,
+    WriteConflict = 112,
+    DocumentValidationFailure = 121,
+    ExceededMemoryLimit = 146,
+    NoSuchTransaction = 251,
+    ChangeStreamFatalError = 280,
+    NotWritablePrimary = 10_107,
+    DuplicateKey = 11_000,
+    InterruptedDueToReplStateChange = 11_602,
+    OutOfDiskSpace = 14_031,
+}
