@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Testbed.Sim.Plans;
 
 /// <summary>
@@ -10,6 +12,10 @@ internal sealed record ClusterAdminPlan : OperatorPlan
     /// Whether it also turns ELR off, and unregisters running brokers after the plan's first fault.
     /// </summary>
     public bool IsRash { get; init; }
+
+    /// <summary>Whether it also throttles the replicas of its plan's topic, from the start.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ThrottlesTopic { get; init; }
 }
 
 /// <summary>

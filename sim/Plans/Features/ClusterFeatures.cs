@@ -79,6 +79,16 @@ internal static class ClusterFeatures
         };
     }
 
+    /// <summary>A follower that returns to a busy topic then has much to copy under its throttle.</summary>
+    public static Plan ThrottledTopic(Plan plan, Prng _)
+    {
+        var clients = plan.Clients.Select(
+            static it => it is ClusterAdminPlan admin ? admin with { ThrottlesTopic = true } : it);
+        return plan.Topics[0].Replicas > 1 && plan.Clients.OfType<ClusterAdminPlan>().Any()
+            ? plan with { Clients = [.. clients] }
+            : plan;
+    }
+
     /// <summary>
     /// Stalls links between brokers for about replica.lag.time.max.ms, which then ends within the run.
     /// </summary>

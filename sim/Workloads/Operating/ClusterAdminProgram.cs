@@ -22,6 +22,7 @@ internal sealed class ClusterAdminProgram(AdminLine line, ClusterAdminPlan plan)
     public async EngineTask Run()
     {
         var (shard, expected) = (line.Client.Shard, line.Client.Expected);
+        var throttling = plan.ThrottlesTopic ? _changes.ThrottleTopicDuringWork() : (EngineTask?)null;
         while (expected.IsWorkTime)
         {
             if (line.Image.Topic(plan.Topic) is not null)
@@ -32,6 +33,10 @@ internal sealed class ClusterAdminProgram(AdminLine line, ClusterAdminPlan plan)
                 _ = new ReplicaLookups(line).Send();
             }
             await shard.Delay(line.Random.Between(1, plan.PauseMsMax));
+        }
+        if (throttling is { } task)
+        {
+            await task;
         }
         while (!await _changes.Throttle(bytesPerSecond: null))
         {

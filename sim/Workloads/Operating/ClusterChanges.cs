@@ -56,6 +56,25 @@ internal sealed class ClusterChanges(AdminLine line, ClusterAdminPlan plan)
             [("leader.replication.throttled.rate", rate), ("follower.replication.throttled.rate", rate)]);
     }
 
+    /// <summary>Throttles one side only, because the other would hide its mistakes.</summary>
+    public async EngineTask ThrottleTopicDuringWork()
+    {
+        const long PauseMs = 200;
+        var name = $"{line.OneOf("leader", "follower")}.replication.throttled.replicas";
+        var isSet = false;
+        while (line.Client.Expected.IsWorkTime)
+        {
+            await line.Client.Shard.Delay(PauseMs);
+            isSet = isSet || (await Set("*") && await Throttle(Random.Between(300, 2_000)));
+        }
+        while (!await Set(null))
+        {
+            await line.Client.Shard.Delay(PauseMs);
+        }
+
+        EngineTask<bool> Set(string? value) => Alter(ConfigResourceType.Topic, [plan.Topic], [(name, value)]);
+    }
+
     public async EngineTask UpdateFeatures()
     {
         var current = line.Image.FeatureLevel(Features.MetadataVersion);
