@@ -65,6 +65,23 @@ public sealed class AimedFaultTests
         Assert.Equal([("second", nameof(NpgsqlException))], run.Journal.Tally.Endings);
     }
 
+    [TheoryWith(Need.Postgres)]
+    [InlineData("timed-out", "", false)]
+    [InlineData("timed-out", "Keepalive=60", true)]
+    [InlineData("timed-out", "Tcp Keepalive=true", true)]
+    [InlineData("unavailable", "", true)]
+    public void Only_a_keepalive_notices_a_vanished_host(string how, string option, bool notices)
+    {
+        var scenario =
+            new ClusterScenario(typeof(Listener), nameof(Listener.Test)) { ConstructorArguments = [option] };
+
+        var run =
+            Trial.Of(scenario, ScenarioCase.Parse($"1:1:t::5:l:d8000:outage,{AtCommit},3000,0,{how}")).Run;
+
+        Assert.Null(run.World.Violation);
+        Assert.Equal(notices, run.Lines.Any(static line => line.Contains("noticed")));
+    }
+
     private static void TwoWriters(SimulatedCluster cluster)
     {
         cluster.UsePostgres(schemaSql: Sessions.Tables);
@@ -95,6 +112,26 @@ public sealed class AimedFaultTests
         Assert.Null(run.World.Violation);
         Assert.Single(run.Aimed.Hits);
         return ($"{string.Join(' ', seen[..^1])}, then {seen[^1]}", run);
+    }
+
+    private sealed class Listener(string option)
+    {
+        public void Test(SimulatedCluster cluster)
+        {
+            cluster.UsePostgres(schemaSql: Sessions.Tables);
+            cluster.Run("shop", async host =>
+            {
+                await using var source = NpgsqlDataSource.Create($"Host=db;Username=shop;{option}");
+                await using var listener = await source.OpenConnectionAsync();
+                await using var writer = await source.OpenConnectionAsync();
+                await Sessions.Run(listener, "listen work");
+                await Sessions.Run(writer, Sessions.Bump(1));
+                await Assert.ThrowsAnyAsync<NpgsqlException>(() => listener.WaitAsync());
+                host.Log("noticed");
+                await Task.Delay(TimeSpan.FromHours(1));
+            });
+            cluster.RunUntilQuiet();
+        }
     }
 
     /// <summary>

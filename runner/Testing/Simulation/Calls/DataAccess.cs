@@ -10,6 +10,9 @@ internal sealed record DataAccess(string Target, string Words)
     /// <summary>True if the request makes writes visible to other connections.</summary>
     public bool IsCommit { get; init; }
 
+    /// <summary>True for a commit whose new rows have got their ids in earlier requests.</summary>
+    public bool HasEarlierInserts { get; init; }
+
     /// <summary>The tables, or the patterns of keys, that the request reads.</summary>
     public IReadOnlyList<string> Reads { get; init; } = [];
 

@@ -11,11 +11,15 @@ internal sealed class ServerFaults(ServiceCall call, long? takeoverMs)
     private const long HoldMs = 25_000;       // below the default timeout of Npgsql's commands
     private const long SuspendMs = 60_000;    // longer than usual leases
     private const double ShareOfCommands = 0.3;
+    private const double ShareOfTakeover = 0.85;    // the group does not notice a freeze of this length
 
     private readonly bool _isWrite = call.Access is { Writes.Count: > 0 };
     private readonly bool _followsRead = call.Basis.Count > 0;
     private readonly bool _isCommit = call.Kind == ServiceCallKind.ServerCommit;
     private readonly bool _mayFail = call.MayFail;
+
+    // Only a late commit makes ids appear out of order, and only while a rival inserts and a reader looks.
+    private readonly bool _mayLeaveGap = call is { IsContended: true, Access.HasEarlierInserts: true };
 
     /// <inheritdoc cref="ServiceCall.IsContended"/>
     public bool IsContended { get; } = call.IsContended;
@@ -32,6 +36,8 @@ internal sealed class ServerFaults(ServiceCall call, long? takeoverMs)
         return effect switch
         {
             _ when !_mayFail => (ClusterFaults.None, 0),
+            CallEffect.Hold when _mayLeaveGap => (ClusterFaults.Network, 24),
+            CallEffect.Suspend when _mayLeaveGap => (ClusterFaults.Services, 40),
             CallEffect.Hold => (ClusterFaults.Network, race * (IsContended ? 8 : 2)),
             CallEffect.Suspend => (ClusterFaults.Services, race * (IsContended ? 5 : 0)),
             CallEffect.DropConnections => (ClusterFaults.Network, 1.5),
@@ -42,6 +48,10 @@ internal sealed class ServerFaults(ServiceCall call, long? takeoverMs)
     public long LengthMs(CallEffect effect, Prng random) => effect switch
     {
         CallEffect.Hold => HoldMs,
+
+        // A takeover would handle the record again, and so hide a row that a reader has skipped.
+        CallEffect.Suspend when _mayLeaveGap && takeoverMs is { } ms && random.Chance(3, 4) =>
+            (long)(ms * ShareOfTakeover),
         CallEffect.Suspend => SuspendMs + (takeoverMs ?? 0),
         CallEffect.Restart => random.Between(1_000, 8_000),
         _ => 0,

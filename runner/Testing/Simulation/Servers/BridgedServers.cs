@@ -13,6 +13,9 @@ internal sealed class BridgedServers : IDisposable
 
     public IReadOnlyList<BridgedServer> All => _all;
 
+    /// <summary>The clients that use TCP keepalive, and so notice a server that has vanished.</summary>
+    public HashSet<(ProcessHost Client, ServerProduct Product)> KeptAlive { get; } = [];
+
     /// <summary>Reads the variables that name shared servers. Testbed's own tests replace it.</summary>
     public Func<string, string?> Variable { get; set; } = Environment.GetEnvironmentVariable;
 

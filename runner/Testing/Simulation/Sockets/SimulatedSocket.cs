@@ -96,6 +96,8 @@ internal sealed class SimulatedSocket(ProcessHost host, ServerProduct product)
     /// <inheritdoc cref="WaitForConnect"/>
     public bool WaitForBytes(long timeoutMs) => host.Process.WaitUntil(() => IsReadable, timeoutMs);
 
+    public void OnKeepAlive() => BridgedServers.Of(host.Parts).KeptAlive.Add((host, product));
+
     public int Write(ReadOnlySpan<byte> bytes)
     {
         host.Process.Enter();

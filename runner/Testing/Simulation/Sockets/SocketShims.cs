@@ -130,6 +130,10 @@ internal static class SocketShims
                 return socket.Available;
             case ("get_Connected", _):
                 return socket.IsConnected;
+            case ("SetSocketOption", [SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true or 1]):
+            case ("IOControl", [IOControlCode code, ..]) when $"{code}" == "KeepAliveValues":
+                socket.OnKeepAlive();
+                return 0;
             case ("SetSocketOption" or "Shutdown" or "IOControl", _):
                 return 0;
             case ("Close" or "Dispose", _):

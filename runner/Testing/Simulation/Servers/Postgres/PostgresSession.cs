@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Net.Sockets;
 using Testbed.Sim.Faults;
 
 namespace Testbed.Testing.Simulation;
@@ -20,6 +21,7 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
     private bool _hasChanged;    // whether the transaction has changed a row
     private bool _listens;
     private bool _hasSetRole;
+    private bool _isHalfOpen;    // the backend is gone, and the client does not know
 
     /// <summary>The process id that programs see.</summary>
     public int Pid => FirstPid + Number;
@@ -27,7 +29,28 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
     /// <summary>Null before the login and after the end.</summary>
     public PostgresBackend? Backend { get; private set; }
 
-    public override void Terminate() => EndWith(PostgresError.Terminated);
+    /// <summary>
+    /// If the server's host vanishes, no packet tells a client that only waits for notifications. The run
+    /// leaves that client time to notice by a keepalive or a poll.
+    /// </summary>
+    public override void Terminate()
+    {
+        if (_listens && Backend is { Batch: null }
+            && _server.Outage is CallFailure.TimedOut or CallFailure.Error
+            && !BridgedServers.Of(Client.Parts).KeptAlive.Contains((Client, _server.Product)))
+        {
+            var node = Client.Process.Shard.Id.Node.Value;
+            _isHalfOpen = true;
+            _turn++;
+            OnEnded();
+            Client.Aimed.Failing.OnTrouble(node, CallWork.DoubtMs);
+            Client.Journal.OnAftermath(node, $"no packet told {Client.Name} that its LISTEN had ended");
+        }
+        else
+        {
+            EndWith(PostgresError.Terminated);
+        }
+    }
 
     /// <summary>
     /// Cancels the running statement, if any. A COMMIT goes on, as one that waits for a disk.
@@ -98,6 +121,9 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
     {
         switch (request)
         {
+            case PostgresBatch when _isHalfOpen:
+                End(SocketError.ConnectionReset);
+                break;
             case PostgresBatch batch:
                 Start(batch);
                 break;
@@ -205,6 +231,11 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
     /// <summary>Fails the batch at its first statement, which also fails its transaction.</summary>
     private void Reject(PostgresBatch batch, PostgresError error)
     {
+        if (_isHalfOpen)
+        {
+            End(SocketError.ConnectionReset);
+            return;
+        }
         _server.Waits.SetClocks();
         Backend!.FailTransaction(endsIt: EndsTransaction(batch));
         OnDone(batch, [error.Message, PostgresMessage.Ready(Backend.Status)]);

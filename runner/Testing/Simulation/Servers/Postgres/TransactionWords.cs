@@ -69,9 +69,11 @@ internal sealed class TransactionWords
     private DataAccess Commit(bool isAlone)
     {
         var commit = Write(_writes) with { IsCommit = true, Keys = [.. _keys] };
-        return isAlone
-            ? commit
-            : commit with { Words = $"committed its {Some(_writes.Select(static one => one.AsNoun))}" };
+        return isAlone ? commit : commit with
+        {
+            Words = $"committed its {Some(_writes.Select(static one => one.AsNoun))}",
+            HasEarlierInserts = _writes.Exists(static one => one.Verb == "insert into"),
+        };
     }
 
     private static DataAccess Write(List<SqlWrite> writes) =>
