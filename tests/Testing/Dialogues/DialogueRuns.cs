@@ -12,6 +12,10 @@ internal static class DialogueRuns
     private static readonly SemaphoreSlim RealPlaces = new(48);    // real dialogues mostly wait
     private static readonly SemaphoreSlim SimulatedPlaces = new(1);
 
+    // Under load, librdkafka's send_offsets_to_transaction can wait forever, beyond its own timeout.
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+
+
     private static readonly (string Name, int Partitions)[] Topics = [("t", 1), ("m", 3), ("other", 1)];
 
     private static readonly Dictionary<string, string> Settings = new()
@@ -66,7 +70,8 @@ internal static class DialogueRuns
         await places.WaitAsync().ConfigureAwait(false);
         try
         {
-            return await Task.Factory.StartNew(run, TaskCreationOptions.LongRunning).ConfigureAwait(false);
+            var running = Task.Factory.StartNew(run, TaskCreationOptions.LongRunning);
+            return await running.WaitAsync(Patience).ConfigureAwait(false);
         }
         finally
         {
