@@ -59,6 +59,9 @@ public sealed class MongoFaultTests
         var run = Trial.Of(scenario, ScenarioCase.Parse($"{seed}:1:t::5:l:d8000:{fault}")).Run;
         Assert.True(run.World.Violation is null, $"{run.World.Violation}\n{run.Error}");
         Assert.Empty(run.Aimed.Missed);
+        Assert.Equal(
+            fault.StartsWith("lose-response", StringComparison.Ordinal),
+            run.Journal.Entries.Any(static one => one.Text.Contains("no response, but it took effect")));
         return string.Join(", ", seen);
     }
 

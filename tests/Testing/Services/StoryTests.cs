@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using Confluent.Kafka;
+using Testbed.Testing;
 using Testbed.Testing.Simulation;
 using Xunit;
 
@@ -36,6 +37,31 @@ public sealed class StoryTests
         Assert.Contains($"orders = [{RareBugs.Rare}]", message);
         Assert.Contains(", 1 fault. ", message);
         Assert.Equal("the test failed; no service had read orders-0 offset 0 again", StoryOf(message)[^1]);
+    }
+
+    [Fact]
+    public void A_named_loss_is_told_with_its_commit_and_its_crash_among_later_ones()
+    {
+        (EntryKind Kind, string Words)[] life =
+        [
+            (EntryKind.Start, "start"), (EntryKind.Read, "read"), (EntryKind.Call, "commit"),
+            (EntryKind.End, "crash"),
+        ];
+        var entries =
+            from record in Enumerable.Range(0, 9)
+            from step in life.Index()
+            let number = (record * life.Length) + step.Index
+            select new JournalEntry(new(number), 101, step.Item.Kind, $"{step.Item.Words} {record}")
+            {
+                Number = number,
+                Cause = step.Item.Kind == EntryKind.Read ? new($"offset {record}", "") : null,
+                MarksOffsets = step.Item.Kind == EntryKind.Call,
+            };
+
+        var lines = new RunStory([.. entries], ["offset 1"], new(new(99), HasFailed: true)).Lines;
+
+        Assert.Equal(["read 1", "commit 1", "crash 1"], lines.Take(3).Select(static one => one.Text));
+        Assert.Equal("the test failed; no service had read offset 1 again", lines[^1].Text);
     }
 
     [Fact]

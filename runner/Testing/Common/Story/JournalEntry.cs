@@ -35,6 +35,9 @@ internal sealed class JournalEntry(Instant time, int node, EntryKind kind, strin
     /// </summary>
     public bool IsIdlePoll { get; set; }
 
+    /// <summary>True from when a server has committed the call until its caller gets the response.</summary>
+    public bool HasUnseenEffect { get; set; }
+
     /// <summary>When an HTTP request ended for its sender; null for other entries.</summary>
     public Instant? AnsweredAt { get; set; }
 
@@ -62,7 +65,9 @@ internal sealed class JournalEntry(Instant time, int node, EntryKind kind, strin
 
     public override string ToString() => Line.ToString();
 
-    private string WithResult(string text) => Result is "" ? text : $"{text}: {Result ?? "no result"}";
+    private string WithResult(string text) => Result is ""
+        ? text
+        : $"{text}: {Result ?? "no result"}{(HasUnseenEffect ? ", but it took effect" : "")}";
 }
 
 /// <summary>Trace event: the journal has a new entry.</summary>

@@ -35,10 +35,16 @@ internal sealed class RunStory
         turns.ForEach(TellAround);
         var holds = _all.Where(static one => one.Kind == EntryKind.Hold).TakeLast(HoldsMax).ToList();
         holds.ForEach(TellRace);
-        foreach (var place in followed.Take(EndsMax))
+        var named = followed.ToList();
+        _unread.RemoveAll(place => named.Count > 0 && !named.Contains(place));
+        foreach (var place in named.Take(EndsMax))
         {
             var way = _all.FindAll(one => one.Cause?.Place == place);
             way.Take(CallsMax).Union(way.TakeLast(EndsMax)).ToList().ForEach(one => Rank([one], 0));
+            if (way.FindAll(static one => one.Kind == EntryKind.Read) is [var onlyRead])
+            {
+                TellInterruption(onlyRead);
+            }
         }
         if (holds.Count == 0 && !turns.Exists(static one => one.Kind == EntryKind.Fault))
         {
@@ -88,6 +94,22 @@ internal sealed class RunStory
         var work = _all.FindAll(one => one.Node == hold.Node && IsWork(one));
         Rank(work.Where(one => one.Number < hold.Number).TakeLast(EndsMax).Reverse(), 1);
         Rank(work.Where(one => one.Number > hold.Number).Take(CallsMax), 1);
+    }
+
+    /// <summary>
+    /// If a process has ended before its next record, tells that end and the commit that has come before it.
+    /// </summary>
+    private void TellInterruption(JournalEntry read)
+    {
+        var rest = _all.Where(one => one.Number > read.Number && one.Node == read.Node)
+            .TakeWhile(static one => one.Kind is not (EntryKind.Read or EntryKind.Start))
+            .ToList();
+        if (rest.Find(static one => one.Kind == EntryKind.End) is { } end)
+        {
+            Rank([rest.Find(static one => one.MarksOffsets)], 0);
+            Rank([end], 0);
+            _unread.Add(read.Cause!.Place);
+        }
     }
 
     private void TellAround(JournalEntry turn)

@@ -81,9 +81,12 @@ internal static class KafkaCalls
             effect);
 
     public static void OnAutoCommit(
-        this ProcessHost host, SortedDictionary<EnginePartition, OffsetAndMetadata> offsets, Error error) =>
-        host.Journal.Add(host, EntryKind.Call, $"auto-committed {Done(offsets)}")?.Result =
-            KafkaWords.Result(error);
+        this ProcessHost host, SortedDictionary<EnginePartition, OffsetAndMetadata> offsets, Error error)
+    {
+        var entry = host.Journal.Add(host, EntryKind.Call, $"auto-committed {Done(offsets)}");
+        entry?.Result = KafkaWords.Result(error);
+        entry?.MarksOffsets = true;
+    }
 
     /// <summary>Names the last record that is done, which is one below the committed offset.</summary>
     private static string Done(SortedDictionary<EnginePartition, OffsetAndMetadata> offsets) =>

@@ -89,7 +89,11 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
         }
         var (smallest, runCount) = Shrink(failure.Trial);
         var runs = CallWords.Count(runCount, "run");
-        return Task.FromResult(new FailedTrial(smallest, $"{failure.Headline}, and was shrunk in {runs}"));
+        var isCutShort = runCount > 0 && runCount >= _settings.ShrinkRunsMax;
+        return Task.FromResult(new FailedTrial(smallest, $"{failure.Headline}, and was shrunk in {runs}")
+        {
+            Advice = isCutShort ? "A higher ShrinkRunsMax may give a shorter story." : "",
+        });
     }
 
     /// <summary>A repetition that differs only adds a warning, so the driver gets none to count.</summary>

@@ -119,6 +119,7 @@ internal abstract class BridgedSession(BridgedServer server, BridgedPeer peer)
         if (request.Call is { } call)
         {
             server.Host.Aimed.Races.OnAnswered(call, result);
+            call.Entry?.HasUnseenEffect = call.Access is { IsCommit: true } && result is "";
         }
         if (request.Call is { LosesResponse: true })
         {

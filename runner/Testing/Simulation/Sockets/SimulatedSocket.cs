@@ -239,6 +239,7 @@ internal sealed class SimulatedSocket(ProcessHost host, ServerProduct product)
         {
             var wasAwaited = _calls.Remove(call);
             host.Process.Scheduler.Assert(wasAwaited, "a socket gets one response for each call");
+            call.Entry?.HasUnseenEffect = false;
             call.End(response.Result);
         }
         _received.Add(response.Bytes);
