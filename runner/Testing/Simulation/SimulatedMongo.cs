@@ -53,8 +53,7 @@ public sealed class SimulatedMongo
     public void Insert<T>(string collection, IEnumerable<T> documents)
         where T : notnull
     {
-        var all = BsonFields.ListOf(documents.Select(static one =>
-            one is string json ? Parse(json) : BsonCodec.Read(DriverDocuments.Serialize(one, typeof(T)))));
+        var all = BsonFields.ListOf(documents.Select(ToDocument));
         if (all.Count > 0)
         {
             Write(new() { ["insert"] = collection, ["documents"] = all });
@@ -65,11 +64,12 @@ public sealed class SimulatedMongo
     /// Runs a command that writes, such as <c>{ createIndexes: 'orders', indexes: [...] }</c>.
     /// </summary>
     /// <inheritdoc cref="Find" path="/exception"/>
-    public void Execute(string command) => Write(Parse(command));
+    public void Execute(string command) => Write(
+        Parse(command, "{ createIndexes: 'orders', indexes: [{ key: { n: 1 }, name: 'n_1' }] }"));
 
     private static BsonFields Match(string filter) => BsonFields.Of("$match", Parse(filter));
 
-    private static BsonFields Parse(string json)
+    private static BsonFields Parse(string json, string example = "{ status: 'paid' }")
     {
         ArgumentNullException.ThrowIfNull(json);
         try
@@ -79,9 +79,19 @@ public sealed class SimulatedMongo
         catch (FormatException error)
         {
             throw new FormatException(
-                $"\"{CallWords.Short(json)}\" is no document such as {{ status: 'paid' }}. {error.Message}",
-                error);
+                $"\"{CallWords.Short(json)}\" is no document such as {example}. {error.Message}", error);
         }
+    }
+
+    private static BsonFields ToDocument<T>(T value)
+        where T : notnull
+    {
+        if (value is string json)
+        {
+            return Parse(json);
+        }
+        DriverDocuments.AssignId(value);
+        return BsonCodec.Read(DriverDocuments.Serialize(value, typeof(T)));
     }
 
     private static T ToObject<T>(BsonFields document) =>
@@ -95,16 +105,18 @@ public sealed class SimulatedMongo
             : ToObject<Dictionary<string, T>>(wrapped)[Wrapper];
 
     private void Write(BsonFields command) => Run(
-        _name ?? DatabaseOf(command.Text(command.FirstName)) ?? throw new InvalidOperationException(
-            "The test must name the database that it writes to, as in UseMongo(\"mongo:27017/shop\")."),
+        _name ?? DatabaseOf(command.Text(command.FirstName), Collections())
+            ?? throw new InvalidOperationException(
+                "The test must name the database that it writes to, as in UseMongo(\"mongo:27017/shop\")."),
         command);
 
     private List<BsonFields> Read(string collection, object? pipeline)
     {
         ArgumentException.ThrowIfNullOrEmpty(collection);
-        var owner = DatabaseOf(collection);
-        var name = _name is null ? collection : $"{_name}.{collection}";
-        _server.Host.Journal.Tally.Gaps.OnCollectionRead(name, exists: owner is not null);
+        var existing = Collections();
+        var owner = DatabaseOf(collection, existing);
+        _server.Host.Journal.Tally.Gaps.OnCollectionRead(
+            _name is null ? collection : $"{_name}.{collection}", existing.Select(static one => $"{one}"));
         var database = owner ?? _name ?? "test";
         var reply = Run(
             database,
@@ -118,11 +130,13 @@ public sealed class SimulatedMongo
         return found;
     }
 
+    private List<MongoPlace> Collections() => Fiber.AwaitServer(_server.Engine.Catalog.Collections);
+
     /// <summary>Returns null if the collection does not exist.</summary>
-    private string? DatabaseOf(string collection)
+    private string? DatabaseOf(string collection, List<MongoPlace> existing)
     {
-        var places = Fiber.AwaitServer(_server.Engine.Catalog.Collections)
-            .FindAll(one => one.Collection == collection && one.Database == (_name ?? one.Database));
+        var places =
+            existing.FindAll(one => one.Collection == collection && one.Database == (_name ?? one.Database));
         return places.Count <= 1 ? places.FirstOrDefault()?.Database : throw new InvalidOperationException(
             $"There are {CallWords.List(places)}. Name the database, as in "
                 + $"UseMongo(\"{_server.Address}/{places[0].Database}\").");
@@ -132,12 +146,15 @@ public sealed class SimulatedMongo
     {
         body["$db"] = database;
         var command = new MongoCommand(body);
-        var refusal = command.ChangeStream is null
-            ? MongoRefusals.Of(command, _server.Real.IsShared)
-            : "needs a MongoClient of its own to watch changes.";
-        if (refusal is not null)
+        if (command.ChangeStream is not null)
         {
-            throw new InvalidOperationException($"The test {refusal}");
+            throw new InvalidOperationException("The test needs a MongoClient of its own to watch changes.");
+        }
+        if (MongoRefusals.PartOf(command) is { } part)
+        {
+            throw new InvalidOperationException(
+                $"The test used {part} of MongoDB, which the simulator cannot control. Leave it out. The "
+                    + "server needs no users, roles or settings.");
         }
         var reply = Fiber.AwaitServer(() => _server.Engine.Run(command, _server.Host)).Reply;
         var problem = reply is null

@@ -135,6 +135,7 @@ internal static class MongoHabits
     public static async Task<string> Draws(IMongoDatabase database)
     {
         const string Aggregate = "aggregate: 'items', cursor: {}, pipeline:";
+        var readings = Enumerable.Range(0, 8).Select(one => $"{{ k: {one}, t: ISODate('2024-01-01') }}");
         string[] commands =
         [
             $"insert: 'items', documents: "
@@ -151,6 +152,10 @@ internal static class MongoHabits
             "createIndexes: 'items', indexes: [{ key: { k: 'text' }, name: 'words' }]",
             "find: 'items', filter: { $text: { $search: 'b c e f' } }, sort: { s: { $meta: 'textScore' } }",
             "find: 'items', batchSize: 2", "listCollections: 1", "dbStats: 1", "hello: 1",
+            "create: 'series', timeseries: { timeField: 't', metaField: 'k' }",
+            $"insert: 'series', documents: [{string.Join(',', readings)}]",
+            "find: 'series'", "aggregate: 'series', cursor: {}, pipeline: []",
+            "connectionStatus: 1", "replSetGetStatus: 1", "getParameter: 1, featureCompatibilityVersion: 1",
         ];
         List<string> replies = [];
         foreach (var command in commands)

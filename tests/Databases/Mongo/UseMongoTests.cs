@@ -30,7 +30,7 @@ public sealed class UseMongoTests
 
     [FactWith(Need.Mongo)]
     public void The_test_reads_and_writes_its_databases() => Assert.Contains(
-        "Warning: The test read the collection shop.odrers, which did not exist.",
+        "Warning: The test read the collection shop.odrers, which did not exist. MongoDB had shop.notes,",
         Check(nameof(Runs.Query), "", ""));
 
     [TheoryWith(Need.Mongo)]
@@ -115,6 +115,11 @@ public sealed class UseMongoTests
 
     private sealed record Order(int Id, [property: BsonElement("sum")] decimal Total);
 
+    private sealed class Note
+    {
+        public ObjectId Id { get; set; }
+    }
+
     private sealed class Runs(string program, string firstLine)
     {
         public static void Query(SimulatedCluster cluster)
@@ -122,11 +127,14 @@ public sealed class UseMongoTests
             var (shop, any, id) = (cluster.UseMongo("m/shop"), cluster.UseMongo("m"), Guid.NewGuid());
             shop.Insert("orders", Enumerable.Range(1, 200).Select(static id => new Order(id, id / 2m)));
             shop.Insert("users", [$"{{ _id: UUID('{id}'), name: {{ first: 'Zoë' }} }}"]);
+            Note[] notes = [new(), new()];
+            shop.Insert("notes", notes);
             shop.Execute("{ delete: 'orders', deletes: [{ q: { _id: 1 }, limit: 1 }] }");
 
             Assert.Equal([new Order(3, 1.5m)], any.Find<Order>("orders", "{ _id: 3 }"));
             Assert.Equal(Enumerable.Range(2, 199), shop.Values<int>("orders", "_id"));
             Assert.Equal(["Zoë"], shop.Values<string>("users", "name.first"));
+            Assert.Equal(notes.Select(static one => $"{one.Id}"), shop.Values<string>("notes", "_id"));
             Assert.Equal([id], shop.Values<Guid>("users", "_id"));
             Assert.Equal(200, shop.Aggregate<Order>("orders", "[{ $sort: { sum: -1 } }]")[0].Id);
             Assert.Empty(shop.Find<BsonDocument>("odrers"));

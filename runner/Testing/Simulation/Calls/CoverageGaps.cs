@@ -11,8 +11,8 @@ internal sealed class CoverageGaps
 {
     private readonly HashSet<(ServiceCallKind Kind, string Target)> _called = [];
     private readonly HashSet<(ServiceCallKind Kind, string Target)> _hit = [];
-    private readonly HashSet<string> _readCollections = [];
-    private readonly HashSet<string> _foundCollections = [];
+    private readonly SortedSet<string> _readCollections = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _foundCollections = new(StringComparer.Ordinal);
 
     public HashSet<ICoveredProgram> Programs { get; } = [];
 
@@ -36,19 +36,19 @@ internal sealed class CoverageGaps
     public void OnFault(ServiceCall call) => _hit.Add((call.Kind, call.Target));
 
     /// <summary>MongoDB takes a misspelled collection for an empty one.</summary>
-    public void OnCollectionRead(string name, bool exists)
+    /// <param name="name">The name that the test has given, with or without its database.</param>
+    /// <param name="existing">All collections, with their databases.</param>
+    public void OnCollectionRead(string name, IEnumerable<string> existing)
     {
         _readCollections.Add(name);
-        if (exists)
-        {
-            _foundCollections.Add(name);
-        }
+        _foundCollections.UnionWith(existing);
     }
 
     /// <summary>Names the collections that the test has read, and that never existed.</summary>
-    public IEnumerable<string> MissingCollections() => _readCollections.Except(_foundCollections)
-        .Order(StringComparer.Ordinal)
-        .Select(static name => $"The test read the collection {name}, which did not exist. Check its name.");
+    public IEnumerable<string> MissingCollections() => _readCollections
+        .Where(name => !_foundCollections.Any(found => found == name || found.Split('.', 2)[1] == name))
+        .Select(name => $"The test read the collection {name}, which did not exist. MongoDB had "
+            + $"{CallWords.Some(_foundCollections.DefaultIfEmpty("none"))}.");
 
     public void Add(CoverageGaps other)
     {

@@ -20,6 +20,21 @@ internal static class DriverDocuments
     public static byte[] Serialize(object value, Type type) => (byte[])Call(
         "BsonExtensionMethods", "ToBson", value, type == typeof(object) ? value.GetType() : type)!;
 
+    /// <summary>Gives an object without an id a new one, as the driver's InsertOne does.</summary>
+    public static void AssignId(object value)
+    {
+        var serializer = Call("Serialization.BsonSerializer", "LookupSerializer", value.GetType());
+        var provider = TypeOf("Serialization.IBsonIdProvider");
+        object?[] asked = [value, null, null, null];    // gets the id, its type and its generator
+        if (provider.IsInstanceOfType(serializer)
+            && Probes.Proceed(provider.GetMethod("GetDocumentId")!, serializer, asked) is true
+            && asked is [_, var id, _, { } generator] && generator.CallMethod("IsEmpty", id) is true)
+        {
+            var newId = generator.CallMethod("GenerateId", null, value);
+            Probes.Proceed(provider.GetMethod("SetDocumentId")!, serializer, [value, newId]);
+        }
+    }
+
     public static T Deserialize<T>(byte[] document) =>
         (T)Call("Serialization.BsonSerializer", "Deserialize", document, typeof(T))!;
 

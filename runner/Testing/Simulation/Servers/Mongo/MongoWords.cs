@@ -107,8 +107,9 @@ internal sealed class MongoWords(MongoCursors cursors)
         var keys = documents.SelectMany(static one => one.Descendants())
             .Where(static one => one.Value is string or int or long
                 or BsonScalar { Kind: BsonKind.ObjectId or BsonKind.Binary })
-            .Select(static one => Convert.ToString(one.Value, CultureInfo.InvariantCulture)!)
             .Take(KeysMax)
+            .OrderBy(static one => one.Value is BsonScalar { Kind: BsonKind.ObjectId })    // it says little
+            .Select(static one => Convert.ToString(one.Value, CultureInfo.InvariantCulture)!)
             .ToList();
         var shown = keys.Take(2 * NamesMax).Select(static one => CallWords.Short(one, ValueLengthMax));
         return access with { Keys = keys, Values = Some(shown) };

@@ -15,6 +15,8 @@ internal sealed class MongoCatalog(RealMongo real, MongoClock clock)
 
     private BsonFields Build => field ??= real.Link.Demand(MongoLink.Admin, BsonFields.Of("buildInfo", 1));
 
+    private string Release => string.Join('.', Build.Text("version").Split('.').Take(2));
+
     public static BsonScalar UuidOf(string collection) =>
         BsonScalar.Uuid(XxHash128.Hash(Encoding.UTF8.GetBytes(collection)));
 
@@ -31,6 +33,12 @@ internal sealed class MongoCatalog(RealMongo real, MongoClock clock)
             ["localTime"] = clock.Date,
             ["ok"] = 1.0,
         },
+        "connectionstatus" => MongoReplies.Ok(("authInfo", new BsonFields
+        {
+            ["authenticatedUsers"] = BsonFields.ListOf(), ["authenticatedUserRoles"] = BsonFields.ListOf(),
+        })),
+        "getparameter" => MongoReplies.Ok(("featureCompatibilityVersion", BsonFields.Of("version", Release))),
+        "replsetgetstatus" => SetStatus(session.Dialed),
         _ => MongoReplies.Ok(),
     };
 
@@ -102,6 +110,26 @@ internal sealed class MongoCatalog(RealMongo real, MongoClock clock)
         hello["localTime"] = clock.Date;
         hello["connectionId"] = session.Number;
         return hello;
+    }
+
+    private BsonFields SetStatus(ListenAddress address)
+    {
+        const int Primary = 1;
+        var member = new BsonFields
+        {
+            ["_id"] = 0,
+            ["name"] = $"{address}",
+            ["health"] = 1.0,
+            ["state"] = Primary,
+            ["stateStr"] = "PRIMARY",
+            ["optimeDate"] = clock.Date,
+            ["self"] = true,
+        };
+        return MongoReplies.Ok(
+            ("set", MongoLauncher.SetName),
+            ("date", clock.Date),
+            ("myState", Primary),
+            ("members", BsonFields.ListOf(member)));
     }
 
     private BsonFields Databases(BsonFields filter)

@@ -21,6 +21,7 @@ internal sealed class MongoEngine
     private readonly SeededWrites _writes;
     private readonly MongoExpiry _expiry;
     private readonly Action _changed;
+    private readonly HashSet<MongoPlace> _timeSeries = [];
 
     /// <param name="real">The open server.</param>
     /// <param name="server">Gives the virtual time and the seed.</param>
@@ -121,10 +122,11 @@ internal sealed class MongoEngine
         if (command.Kind == MongoCommandKind.Schema)
         {
             _expiry.Rewrite(command);
+            _timeSeries.UnionWith(body.Has("timeseries") ? command.Places : []);
         }
         else
         {
-            _queries.Rewrite(body);
+            _queries.Rewrite(body, _timeSeries.Contains(command.Place));
         }
         command.Writes.ForEach(write => _writes.Rewrite(write, one => HasMatch(one, Transactions.Of(given))));
         return command;

@@ -38,7 +38,8 @@ internal sealed class MongoCommand(BsonFields body)
     public MongoCommandKind Kind => Name switch
     {
         "hello" or "ismaster" or "ping" or "buildinfo" or "getlasterror" or "endsessions" or "refreshsessions"
-            or "serverstatus" => MongoCommandKind.Local,
+            or "serverstatus" or "connectionstatus" or "replsetgetstatus" => MongoCommandKind.Local,
+        "getparameter" when body.Has("featureCompatibilityVersion") => MongoCommandKind.Local,
         "listdatabases" or "listcollections" or "listindexes" or "dbstats" or "collstats" =>
             MongoCommandKind.Catalog,
         "create" or "createindexes" or "dropindexes" or "drop" or "dropdatabase" or "collmod"

@@ -6,7 +6,13 @@ namespace Testbed.Testing.Simulation;
 /// <summary>Builds and reads the responses to commands.</summary>
 internal static class MongoReplies
 {
-    public static BsonFields Ok() => BsonFields.Of("ok", 1.0);
+    public static BsonFields Ok(params IEnumerable<(string Name, object? Value)> fields)
+    {
+        var reply = new BsonFields();
+        reply.Items.AddRange(fields);
+        reply["ok"] = 1.0;
+        return reply;
+    }
 
     public static BsonFields Error(MongoCode code, string message, params string[] labels)
     {

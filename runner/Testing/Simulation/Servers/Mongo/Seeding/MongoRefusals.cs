@@ -24,7 +24,8 @@ internal static class MongoRefusals
             : null;
     }
 
-    private static string? PartOf(MongoCommand command) => command switch
+    /// <summary>Returns null if the whole command can be controlled.</summary>
+    public static string? PartOf(MongoCommand command) => command switch
     {
         { Kind: MongoCommandKind.Refused } => $"the command {command.Body.FirstName}",
         { Kind: MongoCommandKind.Local } => command.Body.IsTrue("loadBalanced") ? "loadBalanced=true" : null,

@@ -13,15 +13,24 @@ internal sealed class SeededQueries(MongoClock clock, Prng random)
     private const string OrderField = "_testbedOrder";
     private const long Steps = 1L << 53;    // of a random double
 
-    public void Rewrite(BsonFields command)
+    private static BsonFields ById => BsonFields.Of("$sort", BsonFields.Of("_id", 1));
+
+    /// <param name="command">The body of a command.</param>
+    /// <param name="isOfTimeSeries">The order of its buckets comes from a hash table.</param>
+    public void Rewrite(BsonFields command, bool isOfTimeSeries)
     {
+        if (isOfTimeSeries && command["pipeline"] is List<object?> stages
+            && stages is not [BsonFields { FirstName: "$geoNear" or "$collStats" or "$changeStream" }, ..])
+        {
+            stages.Insert(0, ById);
+        }
         command.Change<BsonFields>("filter", Filter);
         command.Change<BsonFields>("query", Filter);
         command.Change<BsonFields>("projection", Expression);
         command.Change<BsonFields>("fields", Expression);
         command.Change<BsonFields>("let", variables => Expression(variables, hasDocument: false));
         command.Change<List<object?>>("pipeline", Pipeline);
-        if (command.FirstName == "find" && SearchesText(command.Document("filter")))
+        if (command.FirstName == "find" && (isOfTimeSeries || SearchesText(command.Document("filter"))))
         {
             command["sort"] ??= new BsonFields();
             command.Document("sort")?["_id"] ??= 1;
@@ -73,8 +82,7 @@ internal sealed class SeededQueries(MongoClock clock, Prng random)
         {
             case ("$match", BsonFields filter):
                 Filter(filter);
-                var byId = BsonFields.Of("$sort", BsonFields.Of("_id", 1));
-                return SearchesText(filter) ? [stage, byId] : [stage];
+                return SearchesText(filter) ? [stage, ById] : [stage];
             case ("$sample", BsonFields sample):
                 return [.. Shuffle("$$ROOT"), BsonFields.Of("$limit", sample["size"])];
             case ("$sortByCount", var key):
