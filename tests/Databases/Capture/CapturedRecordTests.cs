@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Simulation;
 using Xunit;
@@ -111,6 +112,30 @@ public sealed class CapturedRecordTests
     public void A_transform_changes_the_topic_or_the_key(string settings, string expected) => Assert.Equal(
         [expected + " {'id':1,'s':'a'}"],
         Of($"{Unwrap} transforms=u,v {settings.Replace("#", "transforms.v.")}", Row, ""));
+
+    [TheoryWith(Need.Postgres)]
+    [InlineData("move", "{'id':1} kind=a")]
+    [InlineData("copy", "{'id':1,'s':'a'} kind=a")]
+    public void A_field_becomes_a_header(string operation, string expected)
+    {
+        var settings = $"#type={Connect}.HeaderFrom$Value #fields=s #headers=kind #operation={operation}";
+
+        var lines = Of($"{Unwrap} transforms=u,v {settings.Replace("#", "transforms.v.")}", Row, "");
+
+        Assert.Equal([$"p.public.t-0 {{'id':1}} {expected}"], lines);
+    }
+
+    [TheoryWith(Need.Postgres)]
+    [InlineData("t", true)]
+    [InlineData("public.t", false)]
+    public void A_connector_without_changes_gets_a_warning(string table, bool warns)
+    {
+        object[] arguments = [Connector($"table.include.list={table}"), Row, "", new List<string>()];
+
+        var gaps = Worlds.Run(typeof(Captured), "Test", arguments).Journal.Tally.Gaps;
+
+        Assert.Equal(warns, string.Concat(gaps.SuspectNames()).Contains("captured no change"));
+    }
 
     [TheoryWith(Need.Postgres)]
     [InlineData("", "__debezium_unavailable_value")]

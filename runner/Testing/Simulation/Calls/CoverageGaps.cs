@@ -25,6 +25,11 @@ internal sealed class CoverageGaps
     /// <summary>Further lines, such as the settings that a connector ignores.</summary>
     public SortedSet<string> Notes { get; } = new(StringComparer.Ordinal);
 
+    public SortedSet<string> Connectors { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The connectors that have had a change to publish.</summary>
+    public HashSet<string> FedConnectors { get; } = [];
+
     public void OnCall(ServiceCall call)
     {
         if (call is { MayFail: true, Kind: not ServiceCallKind.NextConsume })
@@ -44,11 +49,21 @@ internal sealed class CoverageGaps
         _foundCollections.UnionWith(existing);
     }
 
-    /// <summary>Names the collections that the test has read, and that never existed.</summary>
-    public IEnumerable<string> MissingCollections() => _readCollections
-        .Where(name => !_foundCollections.Any(found => found == name || found.Split('.', 2)[1] == name))
-        .Select(name => $"The test read the collection {name}, which did not exist. MongoDB had "
-            + $"{CallWords.Some(_foundCollections.DefaultIfEmpty("none"))}.");
+    /// <summary>Warns of the collections and the connectors whose names seem to be wrong.</summary>
+    public IEnumerable<string> SuspectNames()
+    {
+        var found = _foundCollections.Concat(_foundCollections.Select(static one => one.Split('.', 2)[1]));
+        foreach (var name in _readCollections.Except(found))
+        {
+            yield return $"The test read the collection {name}, which did not exist. MongoDB had "
+                + $"{CallWords.Some(_foundCollections.DefaultIfEmpty("none"))}.";
+        }
+        foreach (var name in Connectors.Except(FedConnectors))
+        {
+            yield return $"{name} captured no change. Check database.dbname, and that table.include.list has "
+                + "whole names such as public.outbox.";
+        }
+    }
 
     public void Add(CoverageGaps other)
     {
@@ -57,6 +72,8 @@ internal sealed class CoverageGaps
         Notes.UnionWith(other.Notes);
         _readCollections.UnionWith(other._readCollections);
         _foundCollections.UnionWith(other._foundCollections);
+        Connectors.UnionWith(other.Connectors);
+        FedConnectors.UnionWith(other.FedConnectors);
         Programs.UnionWith(other.Programs);
         EnteredCatches.UnionWith(other.EnteredCatches);
         UsersAbovePolicies.UnionWith(other.UsersAbovePolicies);

@@ -15,7 +15,7 @@ internal sealed class ConnectorSetup
         + "|slot.max.retries|slot.retry.delay.ms|status.update.interval.ms|max.queue.size*"
         + "|snapshot.fetch.size|snapshot.lock.timeout.ms|snapshot.locking.mode|incremental.snapshot.*"
         + "|schema.refresh.mode|topic.cache.size|custom.metric.tags|errors.log.*|errors.retry.*"
-        + "|internal.*.converter*|hstore.handling.mode|config.action.reload";
+        + "|internal.*.converter*|hstore.handling.mode|config.action.reload|internal.advanced.metrics.enable";
 
     /// <summary>A PostgreSQL source connector does not read these.</summary>
     private const string Unknown = "*.whitelist|*.blacklist|database.include.list|errors.deadletterqueue.*"

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text.RegularExpressions;
 
 namespace Testbed.Testing.Simulation;
 
@@ -63,7 +64,7 @@ internal sealed class DeliveryCheck<TInput, TResult>(
 
     private static string Show(object? value) => ScenarioInputs.Show(value);
 
-    /// <summary>Names an input. If the test has produced that value, the story follows its record.</summary>
+    /// <summary>Names an input, and lets the story follow its records.</summary>
     private string Follow(int index)
     {
         var shown = Show(inputs[index]);
@@ -71,8 +72,26 @@ internal sealed class DeliveryCheck<TInput, TResult>(
             .Select(static fed => fed.Place)
             .OfType<string>()
             .ToList();
-        cluster.Scenario.Journal.Followed.AddRange(places);
+        cluster.Scenario.Journal.Followed.AddRange(places is [] ? PlacesWith(shown.Trim('"')) : places);
         return places.Count > 0 ? $"{shown} at {CallWords.Some(places)}" : shown;
+    }
+
+    /// <summary>
+    /// Returns the last records that show the value, or whose calls do. A service or a connector may have
+    /// written them. A short value could be in any record, so it must be the whole content.
+    /// </summary>
+    private IEnumerable<string> PlacesWith(string value)
+    {
+        const int TellingLengthMin = 6;
+        var word = $@"(?<![\w-]){Regex.Escape(value)}(?![\w-])";
+        return cluster.Scenario.Journal.Entries
+            .Where(one => one.Cause is { } record && (record.Content == value || Mentions(one)))
+            .Select(static one => one.Cause!.Place)
+            .Distinct()
+            .TakeLast(2);
+
+        bool Mentions(JournalEntry entry) => value.Length >= TellingLengthMin
+            && Regex.IsMatch(entry.Text, word, RegexOptions.None, Regex.InfiniteMatchTimeout);
     }
 }
 

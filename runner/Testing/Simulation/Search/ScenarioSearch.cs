@@ -154,7 +154,7 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
             _warnings.Add("No fault met any work, so the test says little about faults. Check that the "
                 + "services get inputs, wait with RunUntilQuiet, and allow more Faults or runs.");
         }
-        _warnings.AddRange(_races.Warnings().Concat(Tally.Gaps.MissingCollections()));
+        _warnings.AddRange(_races.Warnings().Concat(Tally.Gaps.SuspectNames()));
         var notes = Tally.Notes().Concat(_races.Notes());
         return $"Ok, passed {CallWords.Count(_settings.MaxTest, "run")} from seed {first}, with "
             + $"{CallWords.Count(Tally.Faults, "fault")} in {_ticks / TimeSpan.TicksPerSecond} s of virtual "
@@ -301,12 +301,13 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
     private ClusterPropertyException ReportOf(FailedTrial failure)
     {
         var headline = $"{failure.Headline}. {failure.Advice}".TrimEnd();
-        if (failure.Trial.Run.Journal.Tally is { Faults: 0 } calm)
+        var run = failure.Trial.Run;
+        if (run.Journal.Tally.Faults == 0 && run.World.Violation?.Promise.Id == ScenarioPromises.TestPasses)
         {
-            _warnings.AddRange(calm.Gaps.MissingCollections());
+            _warnings.AddRange(run.Journal.Tally.Gaps.SuspectNames());
         }
         var text = new FailureReport(scenario, failure.Trial).Write(headline, _warnings);
-        return new ClusterPropertyException(text, failure.Trial.Run.Error);
+        return new ClusterPropertyException(text, run.Error);
     }
 }
 

@@ -15,7 +15,7 @@ internal sealed class NewRecordState
     private readonly bool _keepsTombstones;
     private readonly bool _usesDefaults;
 
-    public NewRecordState(ConnectSettings settings)
+    public NewRecordState(ConnectSettings settings, bool hasOldNames)
     {
         (_fields, _headers) = (AddedField.Of(settings, "add.fields"), AddedField.Of(settings, "add.headers"));
         _topicField = settings.Text("route.by.field");
@@ -31,7 +31,7 @@ internal sealed class NewRecordState
                 Handling, "drop", "tombstone", "rewrite", "rewrite-with-tombstone", "delete-to-tombstone");
             _keepsTombstones = _deletes == "rewrite-with-tombstone";
         }
-        settings.Refuse("drop.fields.*|add.source.fields|operation.header");
+        settings.Refuse(hasOldNames ? "drop.fields.*|add.source.fields|operation.header" : "drop.fields.*");
     }
 
     public ConnectRecord? Apply(ConnectRecord record)

@@ -42,7 +42,7 @@ internal sealed class TransformChain
         own.Need("type") switch
         {
             $"{OfDebezium}outbox.EventRouter" => new OutboxRouter(own, hasOldNames).Apply,
-            $"{OfDebezium}ExtractNewRecordState" => new NewRecordState(own).Apply,
+            $"{OfDebezium}ExtractNewRecordState" => new NewRecordState(own, hasOldNames).Apply,
             $"{OfDebezium}ByLogicalTableRouter" => new LogicalTableRouter(own).Apply,
             $"{OfConnect}RegexRouter" when new NameRewrite(own) is var rewrite =>
                 record => record with { Topic = rewrite.TryApply(record.Topic) ?? record.Topic },
@@ -51,9 +51,11 @@ internal sealed class TransformChain
             $"{OfConnect}ExtractField$Value" when Extractor(own, own.Need("field")) is var extract =>
                 record => record with { Value = extract(record.Value) },
             $"{OfConnect}ValueToKey" => ValueToKey(own),
+            $"{OfConnect}HeaderFrom$Value" => HeadersFromValue(own),
             $"{OfConnect}Filter" => static _ => null,
             _ => throw own.Refusal("type", "Testbed has built only EventRouter, ExtractNewRecordState, "
-                + "ByLogicalTableRouter, RegexRouter, ExtractField, ValueToKey and Filter."),
+                + "ByLogicalTableRouter, RegexRouter, ExtractField, ValueToKey, "
+                + "HeaderFrom$Value and Filter."),
         };
 
     private static Predicate<ConnectRecord> PredicateOf(ConnectSettings own) => own.Need("type") switch
@@ -72,6 +74,31 @@ internal sealed class TransformChain
         own.OneOf("field.syntax.version", "V1");
         var usesDefaults = own.Flag("replace.null.with.default", true);
         return value => usesDefaults ? value?[field] : value?.Find(field) ?? value?[field];
+    }
+
+    private static Func<ConnectRecord, ConnectRecord?> HeadersFromValue(ConnectSettings own)
+    {
+        var (fields, names) = (own.List("fields"), own.List("headers"));
+        if (fields is [] || fields.Length != names.Length)
+        {
+            throw own.Refusal("headers", "Give one header for each entry of the setting fields.");
+        }
+        own.Need("operation");
+        var moved = own.OneOf("operation", "move", "copy") == "move" ? fields : [];
+        var usesDefaults = own.Flag("replace.null.with.default", true);
+        return record =>
+        {
+            if (record is not { IsTombstone: false, Value: { } value })
+            {
+                throw new ConnectorException("HeaderFrom has got a tombstone. Drop those before it.");
+            }
+            var row = usesDefaults ? value.WithDefaults() : value;
+            return record with
+            {
+                Headers = [.. record.Headers, .. names.Zip(fields.Select(one => row.Find(one) ?? row[one]))],
+                Value = moved is [] ? value : row.With(row.Fields.Where(one => !moved.Contains(one.Name))),
+            };
+        };
     }
 
     private static Func<ConnectRecord, ConnectRecord?> ValueToKey(ConnectSettings own)
