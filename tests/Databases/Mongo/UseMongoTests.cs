@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Linq;
+using System.Threading.Tasks;
 using MongoDB.Bson;
 using MongoDB.Bson.Serialization.Attributes;
 using MongoDB.Driver;
@@ -47,6 +48,15 @@ public sealed class UseMongoTests
     public void A_habit_works_on_a_private_and_a_shared_server(string habit, string expected) => Assert.All(
         [Habit(habit, isShared: false), Habit(habit, isShared: true)],
         seen => Assert.True(seen == expected, seen));
+
+    [FactWith(Need.Mongo)]
+    public void A_hundred_concurrent_calls_take_few_turns()
+    {
+        var run = Worlds.Run(typeof(Runs), nameof(Runs.InsertAtOnce), []);
+
+        Assert.Null(run.World.Violation);
+        Assert.InRange(run.Journal.Tally.Turns, 100, 2_000);
+    }
 
     [FactWith(Need.Mongo)]
     public void Two_servers_give_equal_bytes()
@@ -122,6 +132,14 @@ public sealed class UseMongoTests
 
     private sealed class Runs(string program, string firstLine)
     {
+        public static async Task InsertAtOnce(SimulatedCluster cluster)
+        {
+            cluster.UseMongo();
+            using var client = new MongoClient();
+            var items = client.GetDatabase("shop").GetCollection<BsonDocument>("items");
+            await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => items.InsertOneAsync([])));
+        }
+
         public static void Query(SimulatedCluster cluster)
         {
             var (shop, any, id) = (cluster.UseMongo("m/shop"), cluster.UseMongo("m"), Guid.NewGuid());

@@ -15,6 +15,8 @@ namespace Testbed.Testing.Simulation;
 internal static class MongoDriverShims
 {
     private const string Settings = "MongoDB.Driver.Core.Configuration.ClusterSettings";
+    private const int DefaultConnecting = 2;
+    private const int DefaultPoolSize = 100;
 
     [Intercepts("MongoDB.Driver.*.AuthenticationHelper::Authenticate|AuthenticateAsync")]
     public static object? WithAnyLogin(MethodBase method, object? self, object?[] arguments) =>
@@ -30,6 +32,13 @@ internal static class MongoDriverShims
     [FiltersArgument("readPreference", "MongoDB.Driver.*.ReadPreferenceServerSelector::.ctor")]
     public static object? FromPrimary(object? preference) =>
         preference?.GetType().GetProperty("Primary")!.GetValue(null);
+
+    /// <summary>
+    /// By default, a pool opens two connections at once. Each free one then wakes all waiting calls with an
+    /// exception, so a hundred concurrent calls would cost thousands of turns.
+    /// </summary>
+    [FiltersResult("MongoDB.Driver.Core.Configuration.ConnectionPoolSettings::get_MaxConnecting")]
+    public static int ConnectAtOnce(int count) => count == DefaultConnecting ? DefaultPoolSize : count;
 
     /// <summary>Older drivers look for the machine's name servers, even if they need none.</summary>
     [Intercepts("DnsClient.LookupClient::.ctor")]
