@@ -65,6 +65,19 @@ public sealed class AimedFaultTests
         Assert.Equal([("second", nameof(NpgsqlException))], run.Journal.Tally.Endings);
     }
 
+    [FactWith(Need.Postgres)]
+    public void A_listener_notices_only_some_dropped_connections()
+    {
+        var scenario =
+            new ClusterScenario(typeof(Listener), nameof(Listener.Test)) { ConstructorArguments = [""] };
+
+        var notices = Enumerable.Range(1, 6)
+            .Select(seed => ScenarioCase.Parse($"{seed}:1:t::5:l:d8000:drop-connections,{AtCommit},0"))
+            .Select(one => Trial.Of(scenario, one).Run.Lines.Any(static line => line.Contains("noticed")));
+
+        Assert.Equal([false, true], notices.Distinct().Order());
+    }
+
     [TheoryWith(Need.Postgres)]
     [InlineData("timed-out", "", false)]
     [InlineData("timed-out", "Keepalive=60", true)]

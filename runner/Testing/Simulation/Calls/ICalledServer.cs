@@ -8,6 +8,9 @@ internal interface ICalledServer
     /// <summary>The product's name, for the story.</summary>
     string Name { get; }
 
+    /// <summary>True if a client waits for messages, and may not notice the end of its connection.</summary>
+    bool HasListeners { get; }
+
     /// <summary>Called on a fiber. Ends all connections, as a failover or an administrator does.</summary>
     void DropConnections();
 

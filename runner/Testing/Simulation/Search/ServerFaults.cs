@@ -17,6 +17,7 @@ internal sealed class ServerFaults(ServiceCall call, long? takeoverMs)
     private readonly bool _followsRead = call.Basis.Count > 0;
     private readonly bool _isCommit = call.Kind == ServiceCallKind.ServerCommit;
     private readonly bool _mayFail = call.MayFail;
+    private readonly bool _hasListeners = call.Server?.HasListeners == true;
 
     // Only a late commit makes ids appear out of order, and only while a rival inserts and a reader looks.
     private readonly bool _mayLeaveGap = call is { IsContended: true, Access.HasEarlierInserts: true };
@@ -40,7 +41,7 @@ internal sealed class ServerFaults(ServiceCall call, long? takeoverMs)
             CallEffect.Suspend when _mayLeaveGap => (ClusterFaults.Services, 40),
             CallEffect.Hold => (ClusterFaults.Network, race * (IsContended ? 8 : 2)),
             CallEffect.Suspend => (ClusterFaults.Services, race * (IsContended ? 5 : 0)),
-            CallEffect.DropConnections => (ClusterFaults.Network, 1.5),
+            CallEffect.DropConnections => (ClusterFaults.Network, _hasListeners ? 12 : 1.5),
             _ => (ClusterFaults.Network, 0.5),
         };
     }

@@ -59,6 +59,8 @@ internal abstract class BridgedServer : ICalledServer, IConnectionHost, IDisposa
     /// <summary>True while the server holds the locks of a client that is gone.</summary>
     public virtual bool HasOrphans => Sessions.Exists(static one => one.IsOrphan);
 
+    public virtual bool HasListeners => false;
+
     string ICalledServer.Name => Product.Name;
 
     private World World => Host.World;

@@ -48,6 +48,8 @@ internal sealed class PostgresServer : BridgedServer
     public IEnumerable<PostgresSession> LoggedIn =>
         Sessions.Cast<PostgresSession>().Where(static one => one.Backend is not null);
 
+    public override bool HasListeners => LoggedIn.Any(static one => one.IsSilentListener);
+
     /// <summary>Starts or finds the real server. Call it outside the fiber.</summary>
     public void Open()
     {
@@ -138,6 +140,11 @@ internal sealed class PostgresServer : BridgedServer
     {
         Waits.IsStopped = true;
         Waits.NewestFirst().Select(static one => one.Session).ToList().ForEach(static one => one.Terminate());
+        var listeners = LoggedIn.Where(static one => one.IsSilentListener).ToList();
+        if (listeners.Count > 0 && DropsSilently())
+        {
+            listeners.ForEach(static one => one.BecomeHalfOpen());
+        }
         base.DropConnections();
         Waits.IsStopped = false;
         DropCount++;
@@ -159,4 +166,9 @@ internal sealed class PostgresServer : BridgedServer
                 AtCall.TestNode, $"PostgreSQL's recovery skipped the values {CallWords.Some(gaps)}");
         }
     }
+
+    /// <summary>A server that refuses logins is still there, and has closed its connections.</summary>
+    private bool DropsSilently() => Outage is { } how
+        ? how is CallFailure.TimedOut or CallFailure.Error
+        : Random("silent drops").Chance(1, 2);
 }

@@ -29,27 +29,31 @@ internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) :
     /// <summary>Null before the login and after the end.</summary>
     public PostgresBackend? Backend { get; private set; }
 
-    /// <summary>
-    /// If the server's host vanishes, no packet tells a client that only waits for notifications. The run
-    /// leaves that client time to notice by a keepalive or a poll.
-    /// </summary>
+    /// <summary>True if the client only waits for notifications, and has no TCP keepalive.</summary>
+    public bool IsSilentListener => _listens && Backend is { Batch: null }
+        && !BridgedServers.Of(Client.Parts).KeptAlive.Contains((Client, _server.Product));
+
     public override void Terminate()
     {
-        if (_listens && Backend is { Batch: null }
-            && _server.Outage is CallFailure.TimedOut or CallFailure.Error
-            && !BridgedServers.Of(Client.Parts).KeptAlive.Contains((Client, _server.Product)))
-        {
-            var node = Client.Process.Shard.Id.Node.Value;
-            _isHalfOpen = true;
-            _turn++;
-            OnEnded();
-            Client.Aimed.Failing.OnTrouble(node, CallWork.DoubtMs);
-            Client.Journal.OnAftermath(node, $"no packet told {Client.Name} that its LISTEN had ended");
-        }
-        else
+        if (!_isHalfOpen)
         {
             EndWith(PostgresError.Terminated);
         }
+    }
+
+    /// <summary>
+    /// Ends the backend without a packet, as when its host vanishes or a firewall forgets the connection. The
+    /// run leaves the client time to notice by a keepalive or a poll.
+    /// </summary>
+    public void BecomeHalfOpen()
+    {
+        Client.Process.Scheduler.Assert(IsSilentListener);
+        var node = Client.Process.Shard.Id.Node.Value;
+        _isHalfOpen = true;
+        _turn++;
+        OnEnded();
+        Client.Aimed.Failing.OnTrouble(node, CallWork.DoubtMs);
+        Client.Journal.OnAftermath(node, $"no packet told {Client.Name} that its LISTEN had ended");
     }
 
     /// <summary>
