@@ -28,8 +28,11 @@ public sealed class MongoBugTests(ITestOutputHelper output)
 
     public static TheoryData<string> Ways => [.. Bugs.Select(static row => (string)row[0])];
 
+    /// <summary>These searches end within a few runs. The long tests have all bugs.</summary>
     [TheoryWith(Need.Mongo)]
-    [MemberData(nameof(Bugs))]
+    [InlineData("forgotten-session", Repeated)]
+    [InlineData("lost-update", Lost)]
+    [InlineData("no-resume-token", Lost)]
     public void The_bug_is_found_and_its_replay_passes_after_the_fix(string way, string verdict)
     {
         var found = Failure(way, new() { FirstSeed = 1_000 }) ?? "";
