@@ -188,6 +188,11 @@ internal static class UndoneFixes
             new("sim/Strict/Causes/StoreNeeds.cs", "it.Manifests.IsDeposed", "false"),
         ]),
 
+        // A healthy disk is blamed, although the metadata still assigns the moved replica to the dead one.
+        new("unreported-move-from-a-dead-disk", ["E1"], [
+            new("sim/Strict/Causes/ErrorsHaveCauses.cs", "{ OfflineReason: not NotFound }", "{ }"),
+        ]),
+
         // The throttled cleaner goes on with a log that has gone offline, and the other logs wait.
         new("cleaner-busy-with-an-offline-log", ["upkeep"], [
             new("engine/Log/PartitionLog.cs", "Compaction.Stop();", ""),

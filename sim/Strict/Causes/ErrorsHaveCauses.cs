@@ -102,8 +102,10 @@ internal sealed class ErrorsHaveCauses(Cluster cluster, Disturbances disturbance
     /// </summary>
     private IEnumerable<SimDisk> DisksOf(ServedCall call, Refusal refusal)
     {
+        // Such a log names an arbitrary disk. That disk may have the files of a move that was never reported.
+        const string NotFound = "it is in no online log directory";
         var all = call.Server.Node.Disks;
-        return refusal.Replica is { Name: var name, Log: var log }
+        return refusal.Replica is { Name: var name, Log: { OfflineReason: not NotFound } log }
             && disturbances.LastChangeOf(name.Topic) < call.BeganAt
             && all.First(it => it.Name == log.LogDir.Disk.Name) is var own
             && own.Tree.FindDirectory(log.Directory) is not null ? [own] : all;

@@ -50,7 +50,9 @@ internal static class FetchesKeepSizes
             var (records, room) = (part.Records, long.Min(limit - sent, part.Spec.MaxBytes));
             if (records.SizeBytes > long.Max(0, room) && (sent > 0 || !IsOneBatch(records)))
             {
-                return $"gets {records.SizeBytes} bytes of {part.Partition!.Name}, with room for {room}";
+                return $"gets {records.SizeBytes} bytes of {part.Partition!.Name}, after {sent} others. "
+                    + $"PartitionMaxBytes is {part.Spec.MaxBytes}, MaxBytes is {request.MaxBytes}, and with "
+                    + $"fetch.max.bytes the limit is {limit}";
             }
             sent += records.SizeBytes;
         }

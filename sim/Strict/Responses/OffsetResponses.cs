@@ -26,14 +26,8 @@ internal static class OffsetResponses
             .SelectMany(
                 static it => it.Second.Partitions, (it, one) => Problem(answer, request, it.First, one))
             .FirstOrDefault(static it => it is not null),
-        (OffsetForLeaderEpochRequest request, OffsetForLeaderEpochResponse told) => Lines.Difference(
-            request.Topics.SelectMany(
-                static it => it.Partitions,
-                (it, one) => EpochEnd(answer, it.Topic, one, request.ReplicaId >= 0)),
-            told.Topics.SelectMany(
-                static it => it.Partitions,
-                static (it, one) =>
-                    $"{it.Topic}-{one.Partition} {one.ErrorCode} {(one.LeaderEpoch, one.EndOffset)}")),
+        (OffsetForLeaderEpochRequest request, OffsetForLeaderEpochResponse told) =>
+            Problem(answer, request, told),
         (DeleteRecordsRequest { Topics: [{ Partitions: [var asked] } topic] },
             DeleteRecordsResponse { Topics: [{ Partitions: [var told] }] }) =>
             Problem(answer, topic.Name, asked, told),
@@ -71,6 +65,21 @@ internal static class OffsetResponses
             ? EndOf(answer, answer.Replica(topic, asked.Partition)!, asked.LeaderEpoch, isForFollower)
             : (-1, -1);
         return $"{name}-{asked.Partition} {error} {end}";
+    }
+
+    private static string? Problem(
+        Answer answer, OffsetForLeaderEpochRequest request, OffsetForLeaderEpochResponse told)
+    {
+        var difference = Lines.Difference(
+            request.Topics.SelectMany(
+                static it => it.Partitions,
+                (it, one) => EpochEnd(answer, it.Topic, one, request.ReplicaId >= 0)),
+            told.Topics.SelectMany(
+                static it => it.Partitions,
+                static (it, one) =>
+                    $"{it.Topic}-{one.Partition} {one.ErrorCode} {(one.LeaderEpoch, one.EndOffset)}"));
+        var asked = request.Topics.SelectMany(static it => it.Partitions, static (_, one) => one.LeaderEpoch);
+        return difference is null ? null : $"{difference} (epoch, end) for the epochs {Lines.Join(asked)}";
     }
 
     private static bool IsDenied(Answer answer, string topic, bool isOfBroker) =>

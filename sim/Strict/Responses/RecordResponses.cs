@@ -98,8 +98,13 @@ internal static class RecordResponses
         {
             return "has records that the client must not use";
         }
-        return Lines.Difference([expected], [actual]) ?? (told.ErrorCode != ErrorCode.None ? null
-            : ProblemOfRack(answer, request, answer.Replica(topic, asked.Partition)!, nearer));
+        if (Lines.Difference([expected], [actual]) is { } difference)
+        {
+            return $"{difference} (log start, last stable offset, high watermark) for "
+                + $"{topic?.Name}-{asked.Partition} at offset {asked.FetchOffset}";
+        }
+        return told.ErrorCode != ErrorCode.None ? null
+            : ProblemOfRack(answer, request, answer.Replica(topic, asked.Partition)!, nearer);
     }
 
     private static ErrorCode Refusal(

@@ -43,7 +43,12 @@ internal sealed class SweepPrinter(Output output, SweepSettings settings, SweepT
     public int PrintSummary(bool isInterrupted)
     {
         _progress.Clear();
-        return SweepSummary.Print(output, tally.Report(isInterrupted), isJson);
+        var report = tally.Report(isInterrupted);
+        if (!isJson && report.Seeds < settings.Files.Count)
+        {
+            output.WriteLine($"only {report.Seeds} of the {settings.Files.Count} plans have run");
+        }
+        return SweepSummary.Print(output, report, isJson);
     }
 
     private static void WriteFailure(Utf8JsonWriter json, ulong seed, PlanOutcome outcome, string replay)
