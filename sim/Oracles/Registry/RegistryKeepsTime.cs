@@ -16,17 +16,17 @@ internal static class RegistryKeepsTime
         var world = node.Shard!.World;
         var waitedMs = world.Now.MsSince(arrivedAt);
         if (RegistryVerdict.ErrorOf(response) == RestError.Timeout && !RegistryVerdict.IsInDoubt(response)
-            && world.Promises.Judges(LimitChecks.TooEarly)
+            && world.Promises.Judges(WaitPromises.TooEarly)
             && NodeClock.MsAtMost(waitedMs) < RegistryLimits.RequestMs)
         {
-            Fail(LimitChecks.TooEarly);
+            Fail(WaitPromises.TooEarly);
         }
         if (call.Request.Method == "GET" && world.Trace.Strict is { IsTimely: true }
-            && world.Promises.Judges(LimitChecks.TooLate)
+            && world.Promises.Judges(WaitPromises.TooLate)
             && node.HasOutlasted(arrivedAt, RegistryLimits.KnownSchemaMs)
             && (call.Decide(known).MayBeStale || node.HasOutlasted(arrivedAt, RegistryLimits.RequestMs)))
         {
-            Fail(LimitChecks.TooLate);
+            Fail(WaitPromises.TooLate);
         }
 
         void Fail(string promise) => world.Fail(

@@ -1,5 +1,4 @@
 using System.Linq;
-using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Node.Requests.Fetching;
 
@@ -8,14 +7,11 @@ namespace Testbed.Sim.Oracles;
 /// <summary>The promises about limits, and the facts about a call that their checks share.</summary>
 internal static class LimitChecks
 {
-    public const string TooEarly = "too-early";
-    public const string TooLate = "too-late";
+    public const string TooEarly = WaitPromises.TooEarly;
+    public const string TooLate = WaitPromises.TooLate;
     public const string Size = "fetch-size";
     public const string Slots = "session-slots";
     public const string BusyLoop = "busy-loop";
-
-    /// <summary>A timer has had its effect so soon after its time, unless the process is paused.</summary>
-    public const long WakeMs = 100;
 
     public static World World(this ServedCall call) => call.Server.Node.Shard!.World;
 
@@ -28,11 +24,6 @@ internal static class LimitChecks
 
     public static bool Judges(this ServedCall call, string promise, Excuse excuse) =>
         call.World().Promises.Judges(promise, excuse);
-
-    /// <summary>Whether the node has run without a pause for so long that such waits are over.</summary>
-    public static bool HasOutlasted(this SimNode node, Instant since, long waitsMs) =>
-        node.Shard!.World.Now.MsSince(Instant.Max(since, node.PausedUntil))
-            > NodeClock.MsAtMost(waitsMs) + WakeMs;
 
     /// <summary>Counts an occasion, and fails the run unless the problem is null.</summary>
     public static void Check(this ServedCall call, string promise, string? problem)

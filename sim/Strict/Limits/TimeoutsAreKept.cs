@@ -40,7 +40,7 @@ internal sealed class TimeoutsAreKept(Cluster cluster, Disturbances disturbances
             var limitMs = NodeClock.MsAtMost(long.Max(request.TimeoutMs, WriteMs));
             call.DueAt = Instant.Min(call.DueAt, Now.PlusMs(limitMs));
             var isLate =
-                Now.MsSince(Instant.Max(call.DueAt, call.Server.Node.PausedUntil)) > LimitChecks.WakeMs;
+                Now.MsSince(Instant.Max(call.DueAt, call.Server.Node.PausedUntil)) > WaitPromises.WakeMs;
             call.Check(LimitChecks.TooLate, isLate ? $"outlasts TimeoutMs {request.TimeoutMs}" : null);
         }
         else if (CoordinatorMsOf(call) is { } waitsMs && disturbances.IsTimely)

@@ -38,7 +38,7 @@ internal sealed class ConnectorTask(ProcessHost host, ChangeFeed feed, Connector
         {
             if (Server.Outage is null && TryConnect())
             {
-                using var sender = new RecordSender(host, setup.Output);
+                using var sender = new ChangeSender(host, setup.Output);
                 Stream(sender);
             }
             Sleep(setup.ReconnectMs);
@@ -67,7 +67,7 @@ internal sealed class ConnectorTask(ProcessHost host, ChangeFeed feed, Connector
     }
 
     /// <summary>Returns if the task must stop or start again.</summary>
-    private void Stream(RecordSender sender)
+    private void Stream(ChangeSender sender)
     {
         while (!IsStopping && IsConnected)
         {
@@ -89,7 +89,7 @@ internal sealed class ConnectorTask(ProcessHost host, ChangeFeed feed, Connector
         }
     }
 
-    private bool TryPublish(RecordSender sender)
+    private bool TryPublish(ChangeSender sender)
     {
         if (feed.MessagePrefix is { } prefix)
         {
@@ -123,7 +123,7 @@ internal sealed class ConnectorTask(ProcessHost host, ChangeFeed feed, Connector
         return true;
     }
 
-    private void Publish(RowChange change, RecordSender sender)
+    private void Publish(RowChange change, ChangeSender sender)
     {
         foreach (var record in setup.Events.Of(change, feed.Slot.Database, host.Process.Shard.WallMs * 1_000))
         {
@@ -134,7 +134,7 @@ internal sealed class ConnectorTask(ProcessHost host, ChangeFeed feed, Connector
         }
     }
 
-    private void Send(ConnectRecord original, string subject, RecordSender sender)
+    private void Send(ConnectRecord original, string subject, ChangeSender sender)
     {
         try
         {

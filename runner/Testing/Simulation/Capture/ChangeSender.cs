@@ -6,7 +6,7 @@ using Confluent.Kafka.Admin;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>Writes a connector's records with the simulated producer, and creates their topics.</summary>
-internal sealed class RecordSender(ProcessHost host, ConnectorOutput output) : IDisposable
+internal sealed class ChangeSender(ProcessHost host, ConnectorOutput output) : IDisposable
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
     private static readonly Regex TopicName = Regexes.Of(@"\A[A-Za-z0-9._-]{1,249}\z");
