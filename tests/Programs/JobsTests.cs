@@ -37,15 +37,23 @@ public sealed class JobsTests
     [Fact]
     public void Runs_that_disturb_each_other_pass_with_a_warning()
     {
-        var summary = new ClusterScenario(typeof(Crowd), nameof(Crowd.Needs_to_be_alone))
-        {
-            ConstructorArguments = [new Barrier(2), new StrongBox<int>()],
-            Settings = new() { MaxTest = 4, Jobs = 2, Faults = ClusterFaults.None },
-        }.Check();
+        var summary = Crowded().Check();
 
         Assert.StartsWith("Ok, passed 4 runs", summary);
         Assert.Contains("A run failed only beside other runs", summary);
     }
+
+    [Fact]
+    public void A_search_whose_runs_disturb_each_other_has_no_verdict() =>
+        Assert.Null(new ScenarioSearch(Crowded()).Run());
+
+    /// <summary>The search takes one of the starts 3 and 4, drops the other, and repeats the first.</summary>
+    [Theory]
+    [InlineData(3)]
+    [InlineData(4)]
+    [InlineData(5)]
+    public void An_escape_that_happens_only_once_is_reported(int escapingStart) => Assert.Contains(
+        "escaped once", Assert.Throws<ClusterPropertyException>(Crowded(escapingStart).Check).Message);
 
     [Fact]
     public void A_negative_number_is_refused() => Assert.StartsWith(
@@ -54,6 +62,13 @@ public sealed class JobsTests
 
     private static ClusterScenario Scenario(string method, int jobs) =>
         new(typeof(Runs), method) { Settings = new() { MaxTest = 16, Jobs = jobs, ShrinkRunsMax = 3 } };
+
+    private static ClusterScenario Crowded(int escapingStart = 0) =>
+        new(typeof(Crowd), nameof(Crowd.Needs_to_be_alone))
+        {
+            ConstructorArguments = [new Barrier(2), new StrongBox<int>(), escapingStart],
+            Settings = new() { MaxTest = 4, Jobs = 2, Faults = ClusterFaults.None },
+        };
 
     private static class Runs
     {
@@ -73,11 +88,19 @@ public sealed class JobsTests
         }
     }
 
-    private sealed class Crowd(Barrier meeting, StrongBox<int> starts)
+    private sealed class Crowd(Barrier meeting, StrongBox<int> starts, int escapingStart)
     {
         /// <summary>The first run is made twice. The next two fail only if they meet.</summary>
-        public bool Needs_to_be_alone(SimulatedCluster cluster) =>
-            Interlocked.Increment(ref starts.Value) is not (3 or 4)
-            || !meeting.SignalAndWait(TimeSpan.FromMinutes(2));
+        public bool Needs_to_be_alone(SimulatedCluster cluster)
+        {
+            var start = Interlocked.Increment(ref starts.Value);
+            var hasMet = start is 3 or 4 && meeting.SignalAndWait(TimeSpan.FromMinutes(2));
+            if (start == escapingStart)
+            {
+                cluster.Machine.Host.Process.Scheduler.OnEscape("escaped once", " in the test");
+                cluster.RunUntilQuiet();
+            }
+            return !hasMet;
+        }
     }
 }

@@ -27,7 +27,7 @@ public static class ChangeCapture
         var setup = Fiber.Outside(() => new ConnectorSetup(connector, workerSettings));
         var name = setup.DatabaseFor(database.Name);
         var feed = Fiber.AwaitServer(() => new ChangeFeed(ChangeSlot.Of(database.Server, name), setup));
-        run.Journal.Tally.Gaps.Notes.UnionWith(setup.Notes);
+        run.Journal.Tally.ConnectorNotes.UnionWith(setup.Notes);
         return run.AddService(setup.Name ?? $"debezium-{name}", host =>
         {
             try

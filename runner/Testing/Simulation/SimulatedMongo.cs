@@ -115,7 +115,7 @@ public sealed class SimulatedMongo
         ArgumentException.ThrowIfNullOrEmpty(collection);
         var existing = Collections();
         var owner = DatabaseOf(collection, existing);
-        _server.Host.Journal.Tally.Gaps.OnCollectionRead(
+        _server.Host.Journal.Tally.Names.OnCollectionRead(
             _name is null ? collection : $"{_name}.{collection}", existing.Select(static one => $"{one}"));
         var database = owner ?? _name ?? "test";
         var reply = Run(
@@ -130,7 +130,7 @@ public sealed class SimulatedMongo
         return found;
     }
 
-    private List<MongoPlace> Collections() => Fiber.AwaitServer(_server.Engine.Catalog.Collections);
+    private List<MongoPlace> Collections() => Fiber.AwaitServer(_server.Engine.Collections.All);
 
     /// <summary>Returns null if the collection does not exist.</summary>
     private string? DatabaseOf(string collection, List<MongoPlace> existing)

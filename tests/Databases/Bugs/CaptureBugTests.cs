@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Linq;
 using Confluent.Kafka;
 using Pitfalls;
@@ -52,25 +51,16 @@ public sealed class CaptureBugTests(ITestOutputHelper output)
     [FactWith(Need.Postgres)]
     public void The_corrected_reader_passes_alike_in_a_second_process()
     {
-        var (way, runs) = ("lsn-as-order", LongTheoryAttribute.IsWanted ? 200 : 2);
-        string[] arguments = [GetType().Assembly.Location, nameof(CaptureBugTests), way, $"{runs}"];
+        var runs = LongTheoryAttribute.IsWanted ? 200 : 2;
 
-        var here = PassAndHash(way, runs);
-        using var other = Process.Start(new ProcessStartInfo("dotnet", arguments)
-        {
-            UseShellExecute = false, RedirectStandardOutput = true,
-        })!;
-
-        output.WriteLine(here.Split('\n')[0]);
-        Assert.StartsWith($"Ok, passed {runs} runs", here);
-        Assert.Equal(here, other.StandardOutput.ReadToEnd());
+        output.WriteLine(SecondProcess.AssertPassesAlike(PassAndHash, "lsn-as-order", runs, jobsThere: 1));
     }
 
     /// <summary>Returns the summary, and the hashes of each run's trace and captured records.</summary>
-    internal static string PassAndHash(string way, int runs)
+    private static string PassAndHash(string way, int runs, int jobs)
     {
         List<string> hashes = [];
-        var summary = Scenario(way, hasBug: false, new() { MaxTest = runs }, hashes).Check();
+        var summary = Scenario(way, hasBug: false, new() { MaxTest = runs, Jobs = jobs }, hashes).Check();
         Assert.True(hashes.Count >= runs);
         return string.Join('\n', [summary, .. hashes]);
     }

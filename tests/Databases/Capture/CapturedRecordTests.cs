@@ -132,9 +132,9 @@ public sealed class CapturedRecordTests
     {
         object[] arguments = [Connector($"table.include.list={table}"), Row, "", new List<string>()];
 
-        var gaps = Worlds.Run(typeof(Captured), "Test", arguments).Journal.Tally.Gaps;
+        var names = Worlds.Run(typeof(Captured), "Test", arguments).Journal.Tally.Names;
 
-        Assert.Equal(warns, string.Concat(gaps.SuspectNames()).Contains("captured no change"));
+        Assert.Equal(warns, string.Concat(names.Warnings()).Contains("captured no change"));
     }
 
     [TheoryWith(Need.Postgres)]

@@ -42,6 +42,21 @@ public sealed class ConnectorRunTests
         Assert.Contains(words, string.Join('\n', ScenarioStory.Of(run).Lines));
     }
 
+    [FactWith(Need.Postgres)]
+    public void The_story_follows_a_value_from_its_captured_record()
+    {
+        var run = Worlds.Run(GetType(), nameof(RepeatFirstOrder), []);
+
+        Assert.Contains("was repeated", $"{run.World.Violation}");
+        var place = Assert.Single(run.Journal.Followed);
+        Assert.StartsWith(Topic, place);
+        Assert.Collection(
+            ScenarioStory.Of(run).Lines.Where(one => one.Cause?.Place == place).Take(3),
+            read => Assert.Contains(place, read.Text),
+            static first => Assert.Matches(@"order-1\b", first.Text),
+            static second => Assert.Matches(@"order-1\b", second.Text));
+    }
+
     [TheoryWith(Need.Postgres)]
     [InlineData(nameof(Interleave), false)]
     [InlineData(nameof(Interleave), true)]
@@ -84,6 +99,39 @@ public sealed class ConnectorRunTests
         var lines = Captured.Of("", Table, "", Worlds.AddressOf(lease));
 
         Assert.Contains("Start the server with \"-c wal_level=logical\"", Assert.Single(lines));
+    }
+
+    /// <summary>The later orders could fill the story, and some begin with the name of the first.</summary>
+    private static void RepeatFirstOrder(SimulatedCluster cluster)
+    {
+        var database = cluster.UsePostgres(schemaSql: "create table t (id text primary key)");
+        cluster.CreateTopic(Topic, partitions: 1);
+        cluster.CreateTopic("out");
+        database.CaptureChanges(Captured.Connector(""));
+        database.Execute("insert into t select 'order-' || generate_series(1, 15)");
+        cluster.Run("copier", static async _ =>
+        {
+            var reading = new ConsumerConfig
+            {
+                BootstrapServers = "kafka:9092", GroupId = "g", AutoOffsetReset = AutoOffsetReset.Earliest,
+            };
+            var writing = new ProducerConfig { BootstrapServers = reading.BootstrapServers };
+            using var consumer = new ConsumerBuilder<Ignore, string>(reading).Build();
+            using var producer = new ProducerBuilder<Null, string>(writing).Build();
+            consumer.Subscribe(Topic);
+            while (true)
+            {
+                var id = Ids([JsonNode.Parse(consumer.Consume().Message.Value)!["payload"]!]);
+                foreach (var copy in Enumerable.Repeat(id, id == "order-1" ? 2 : 1))
+                {
+                    await producer.ProduceAsync("out", new() { Value = copy });
+                }
+            }
+        });
+        cluster.RunUntilQuiet();
+
+        cluster.AssertExactlyOnce(
+            database.Query<string>("table t"), cluster.ReadAll<Null, string>("out"), static id => id);
     }
 
     private static async Task Interleave(SimulatedCluster cluster)

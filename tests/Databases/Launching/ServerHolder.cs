@@ -10,14 +10,9 @@ internal static class ServerHolder
 {
     public static void Main(string[] args)
     {
-        if (args is [nameof(CaptureBugTests), var way, var runs])
+        if (args is not [])
         {
-            Console.Write(CaptureBugTests.PassAndHash(way, int.Parse(runs)));
-            return;
-        }
-        if (args is [nameof(MongoBugTests), var mongoWay])
-        {
-            Console.Write(MongoBugTests.PassAndHash(mongoWay, jobs: 2));
+            Console.Write(SecondProcess.Run(args));
             return;
         }
         using var postgres = PostgresLauncher.Rent(sharedServer: null);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Linq;
 using Bookkeeper;
 using Confluent.Kafka;
@@ -58,24 +57,12 @@ public sealed class MongoBugTests(ITestOutputHelper output)
 
     [TheoryWith(Need.Long | Need.Mongo)]
     [MemberData(nameof(Ways))]
-    public void The_corrected_worker_passes_alike_in_a_second_process_with_two_jobs(string way)
-    {
-        var here = PassAndHash(way, jobs: 1);
-        var start = new ProcessStartInfo("dotnet", [GetType().Assembly.Location, nameof(MongoBugTests), way])
-        {
-            RedirectStandardOutput = true, UseShellExecute = false,
-        };
-        using var other = Process.Start(start)!;
+    public void The_corrected_worker_passes_alike_in_a_second_process_with_two_jobs(string way) =>
+        output.WriteLine(SecondProcess.AssertPassesAlike(PassAndHash, way, runs: 200, jobsThere: 2));
 
-        output.WriteLine(here);
-        Assert.StartsWith("Ok, passed 200 runs", here);
-        Assert.Equal(here, other.StandardOutput.ReadToEnd());
-    }
-
-    /// <summary>Returns the summary of 200 runs, and their hashes.</summary>
-    internal static string PassAndHash(string way, int jobs)
+    private static string PassAndHash(string way, int runs, int jobs)
     {
-        var search = new ScenarioSearch(Scenario(way, hasBug: false, new() { MaxTest = 200, Jobs = jobs }));
+        var search = new ScenarioSearch(Scenario(way, hasBug: false, new() { MaxTest = runs, Jobs = jobs }));
         return $"{search.Run()}\n{CallWords.List(search.Hashes)}";
     }
 

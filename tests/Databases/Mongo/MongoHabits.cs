@@ -23,6 +23,31 @@ internal static class MongoHabits
         return $"{times.Count(time => Math.Abs(SecondsSince(time.ToUniversalTime())) <= 1)} are now";
     }
 
+    public static async Task<string> FiltersByTheClock(IMongoDatabase database)
+    {
+        const string IsNow = "{ $expr: { $lt: [{ $abs: { $subtract: ['$at', '$$NOW'] } }, 5000] } }";
+        var items = Items(database);
+        await items.InsertOneAsync(new() { ["_id"] = 7, ["at"] = DateTime.UtcNow });
+        return $"{(await items.FindOneAndDeleteAsync(IsNow))["_id"]}";
+    }
+
+    /// <summary>Only a time series is read in the order of its ids.</summary>
+    public static async Task<string> ReplacesTimeSeries(IMongoDatabase database)
+    {
+        var items = Items(database);
+        await database.CreateCollectionAsync("items", new() { TimeSeriesOptions = new("at") });
+        var before = await InsertAndRead();
+        await database.DropCollectionAsync("items");
+        return $"{before}, then {await InsertAndRead()}";
+
+        async Task<string> InsertAndRead()
+        {
+            await items.InsertOneAsync(new() { ["_id"] = 2, ["at"] = DateTime.UtcNow });
+            await items.InsertOneAsync(new() { ["_id"] = 1, ["at"] = DateTime.UtcNow });
+            return await Ids(items);
+        }
+    }
+
     public static async Task<string> Expires(IMongoDatabase database)
     {
         var items = Items(database);

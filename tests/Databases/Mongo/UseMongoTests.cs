@@ -36,6 +36,8 @@ public sealed class UseMongoTests
 
     [TheoryWith(Need.Mongo)]
     [InlineData(nameof(MongoHabits.ReadsTheClock), "4 are now")]
+    [InlineData(nameof(MongoHabits.FiltersByTheClock), "7")]
+    [InlineData(nameof(MongoHabits.ReplacesTimeSeries), "12, then 21")]
     [InlineData(nameof(MongoHabits.Expires), "0123, then 123")]
     [InlineData(
         nameof(MongoHabits.WaitsForTransactions),
@@ -161,6 +163,8 @@ public sealed class UseMongoTests
             Assert.Contains("must name the database", Problem(() => any.Insert("new", ["{}"])));
             Assert.Contains("is no document", Problem(() => shop.Find<Order>("orders", "id = 3")));
             Assert.Contains("TESTBED_MONGO", Problem(() => cluster.UseMongo("mongodb://m:27017")));
+            shop.Insert("visits", ["{ _id: 1 }"]);
+            Assert.Equal([1], any.Values<int>("visits", "_id"));
             cluster.UseMongo("m/old").Execute("{ create: 'orders' }");
             Assert.StartsWith("There are old.orders, shop.orders.", Problem(() => any.Find<Order>("orders")));
 

@@ -11,8 +11,6 @@ internal sealed class CoverageGaps
 {
     private readonly HashSet<(ServiceCallKind Kind, string Target)> _called = [];
     private readonly HashSet<(ServiceCallKind Kind, string Target)> _hit = [];
-    private readonly SortedSet<string> _readCollections = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _foundCollections = new(StringComparer.Ordinal);
 
     public HashSet<ICoveredProgram> Programs { get; } = [];
 
@@ -21,14 +19,6 @@ internal sealed class CoverageGaps
 
     /// <summary>The superusers that have used a PostgreSQL with row-level security.</summary>
     public SortedSet<string> UsersAbovePolicies { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>Further lines, such as the settings that a connector ignores.</summary>
-    public SortedSet<string> Notes { get; } = new(StringComparer.Ordinal);
-
-    public SortedSet<string> Connectors { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>The connectors that have had a change to publish.</summary>
-    public HashSet<string> FedConnectors { get; } = [];
 
     public void OnCall(ServiceCall call)
     {
@@ -40,40 +30,10 @@ internal sealed class CoverageGaps
 
     public void OnFault(ServiceCall call) => _hit.Add((call.Kind, call.Target));
 
-    /// <summary>MongoDB takes a misspelled collection for an empty one.</summary>
-    /// <param name="name">The name that the test has given, with or without its database.</param>
-    /// <param name="existing">All collections, with their databases.</param>
-    public void OnCollectionRead(string name, IEnumerable<string> existing)
-    {
-        _readCollections.Add(name);
-        _foundCollections.UnionWith(existing);
-    }
-
-    /// <summary>Warns of the collections and the connectors whose names seem to be wrong.</summary>
-    public IEnumerable<string> SuspectNames()
-    {
-        var found = _foundCollections.Concat(_foundCollections.Select(static one => one.Split('.', 2)[1]));
-        foreach (var name in _readCollections.Except(found))
-        {
-            yield return $"The test read the collection {name}, which did not exist. MongoDB had "
-                + $"{CallWords.Some(_foundCollections.DefaultIfEmpty("none"))}.";
-        }
-        foreach (var name in Connectors.Except(FedConnectors))
-        {
-            yield return $"{name} captured no change. Check database.dbname, and that table.include.list has "
-                + "whole names such as public.outbox.";
-        }
-    }
-
     public void Add(CoverageGaps other)
     {
         _called.UnionWith(other._called);
         _hit.UnionWith(other._hit);
-        Notes.UnionWith(other.Notes);
-        _readCollections.UnionWith(other._readCollections);
-        _foundCollections.UnionWith(other._foundCollections);
-        Connectors.UnionWith(other.Connectors);
-        FedConnectors.UnionWith(other.FedConnectors);
         Programs.UnionWith(other.Programs);
         EnteredCatches.UnionWith(other.EnteredCatches);
         UsersAbovePolicies.UnionWith(other.UsersAbovePolicies);

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -28,6 +29,11 @@ internal sealed class RunTally
 
     public CoverageGaps Gaps { get; } = new();
 
+    public SuspectNames Names { get; } = new();
+
+    /// <summary>The lines about settings that a connector ignores.</summary>
+    public SortedSet<string> ConnectorNotes { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The events of the simulator. With <see cref="Turns"/>, they measure the cost.</summary>
     public long Events { get; set; }
 
@@ -48,6 +54,8 @@ internal sealed class RunTally
         Deployments += other.Deployments;
         Endings.UnionWith(other.Endings);
         Gaps.Add(other.Gaps);
+        Names.Add(other.Names);
+        ConnectorNotes.UnionWith(other.ConnectorNotes);
     }
 
     /// <summary>Returns the lines that follow the summary of a pass.</summary>
@@ -55,7 +63,7 @@ internal sealed class RunTally
         .Select(static same => $"{same.Key} was started again after a fault had ended it with "
             + $"{CallWords.Some(same.Select(static one => one.Exception))}.")
         .Concat(Gaps.Lines())
-        .Concat(Gaps.Notes);
+        .Concat(ConnectorNotes);
 
     public override string ToString() => CallWords.List(
     [

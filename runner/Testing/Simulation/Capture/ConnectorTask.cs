@@ -31,7 +31,7 @@ internal sealed class ConnectorTask(ProcessHost host, ChangeFeed feed, Connector
     public void Run()
     {
         host.Clients.Add(this);
-        host.Journal.Tally.Gaps.Connectors.Add(host.Name);
+        host.Journal.Tally.Names.Connectors.Add(host.Name);
         _position = feed.SavedCount;
         Sleep(feed.SavedCount == 0 ? setup.StartDelayMs : 0);
         while (!IsStopping)
@@ -96,7 +96,7 @@ internal sealed class ConnectorTask(ProcessHost host, ChangeFeed feed, Connector
             throw new NotSupportedException("CaptureChanges has not built pg_logical_emit_message. Use an "
                 + $"outbox table, or add {prefix} to message.prefix.exclude.list.");
         }
-        host.Journal.Tally.Gaps.FedConnectors.Add(host.Name);
+        host.Journal.Tally.Names.FedConnectors.Add(host.Name);
         var end = _position + Math.Min(feed.Changes.Count - _position, setup.BatchSize);
         var firstNew = feed.SentCount < end ? feed.Changes[feed.SentCount] : null;
         for (var index = _position; index < end; index++)

@@ -125,8 +125,7 @@ public sealed class ClusterScenario
         using (var runs = strategy?.GetEnumerator())
         {
             var search = new ScenarioSearch(this, runs) { Jobs = jobs };
-            var summary = search.Run();
-            if (!search.RunsInterfere)
+            if (search.Run() is { } summary)
             {
                 return summary;
             }

@@ -37,6 +37,7 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
     private long _ticks;
     private int _lagCheckCount;
     private bool _differs;
+    private bool _runsInterfere;
 
     /// <summary>The counts of the runs that have passed, without repetitions.</summary>
     public RunTally Tally { get; } = new();
@@ -47,15 +48,17 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
     /// <inheritdoc cref="ScenarioSettings.Jobs"/>
     public int Jobs { get; init; } = scenario.Settings.Jobs;
 
-    /// <summary>True if a run has failed only beside other runs. The search then has no verdict.</summary>
-    public bool RunsInterfere { get; private set; }
-
-    public string Run()
+    /// <summary>Returns the summary of a pass, or null if a run has failed only beside other runs.</summary>
+    public string? Run()
     {
         using var culture = new CultureScope();
         var serializer = PlanText.RetainSerializer();
         var line = _settings.Replay is { } text ? Replay(ScenarioCase.Parse(text)) : Search(FirstSeed());
         GC.KeepAlive(serializer);
+        if (_runsInterfere)
+        {
+            return null;
+        }
         _warnings.AddRange(_lagWarnings.Values);
         return line + string.Concat(_warnings.Select(static warning => $"\nWarning: {warning}"));
     }
@@ -72,9 +75,8 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
                 failure = Try(_schedule!, queue, _runCount - 1) ?? FindRace();
             }
         }
-        RunsInterfere = queue.HasOverlapped && failure is { Trial: var failed }
-            && Trial.Of(scenario, failed.Case).Key != failed.Key;
-        return Task.FromResult(RunsInterfere ? null : failure);
+        return Task.FromResult(
+            failure is not null && queue.HasOverlapped ? RepeatAlone(failure, queue.Dropped) : failure);
     }
 
     /// <summary>A simulated failure is never an accident of the machine.</summary>
@@ -101,6 +103,29 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
         Task.FromResult(new RepeatedFailure<FailedTrial>(Repeat(failure), Count: 0, FailedCount: 0));
 
     bool ISearchSteps<FailedTrial>.Report(RepeatedFailure<FailedTrial> best) => throw ReportOf(best.Failure);
+
+    /// <summary>Returns null if the search must begin again with one job.</summary>
+    private FailedTrial? RepeatAlone(FailedTrial failure, IEnumerable<Trial> dropped)
+    {
+        var alone = Trial.Of(scenario, failure.Trial.Case);
+        if (alone.Key == failure.Trial.Key)
+        {
+            return failure;
+        }
+
+        // Code may escape only once in a process, so a new search could miss that escape. A mere difference
+        // between two runs is left to the new search, which compares them again.
+        Trial[] own = failure.MayShrink ? [failure.Trial, alone] : [alone];
+        if (own.Concat(dropped).FirstOrDefault(static one => one.IsUncontrolled) is { } escaped)
+        {
+            return new(escaped, "A run failed in a search with several jobs")
+            {
+                Advice = "If runs share a static field, a fixture or a file, set Jobs = 1.",
+            };
+        }
+        _runsInterfere = true;
+        return null;
+    }
 
     private (Trial Smallest, int RunCount) Shrink(Trial failed)
     {
@@ -154,7 +179,7 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
             _warnings.Add("No fault met any work, so the test says little about faults. Check that the "
                 + "services get inputs, wait with RunUntilQuiet, and allow more Faults or runs.");
         }
-        _warnings.AddRange(_races.Warnings().Concat(Tally.Gaps.SuspectNames()));
+        _warnings.AddRange(_races.Warnings().Concat(Tally.Names.Warnings()));
         var notes = Tally.Notes().Concat(_races.Notes());
         return $"Ok, passed {CallWords.Count(_settings.MaxTest, "run")} from seed {first}, with "
             + $"{CallWords.Count(Tally.Faults, "fault")} in {_ticks / TimeSpan.TicksPerSecond} s of virtual "
@@ -304,7 +329,7 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
         var run = failure.Trial.Run;
         if (run.Journal.Tally.Faults == 0 && run.World.Violation?.Promise.Id == ScenarioPromises.TestPasses)
         {
-            _warnings.AddRange(run.Journal.Tally.Gaps.SuspectNames());
+            _warnings.AddRange(run.Journal.Tally.Names.Warnings());
         }
         var text = new FailureReport(scenario, failure.Trial).Write(headline, _warnings);
         return new ClusterPropertyException(text, run.Error);

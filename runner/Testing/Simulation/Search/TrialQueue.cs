@@ -23,6 +23,9 @@ internal sealed class TrialQueue(int jobs) : IDisposable
     /// <summary>True once two runs may have gone on at the same time.</summary>
     public bool HasOverlapped { get; private set; }
 
+    /// <summary>The runs that have ended but were never taken. <see cref="Dispose"/> adds them.</summary>
+    public List<Trial> Dropped { get; } = [];
+
     public void Add(Func<Trial> run)
     {
         var queued = new QueuedTrial(run);
@@ -68,6 +71,10 @@ internal sealed class TrialQueue(int jobs) : IDisposable
         while (_added.TryDequeue(out var dropped))
         {
             dropped.Thread?.Join();
+            if (dropped.Result is { } result)
+            {
+                Dropped.Add(result);
+            }
         }
     }
 

@@ -3,9 +3,9 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.IO;
-using System.Linq;
 using System.Security.Cryptography;
 using System.Text;
+using Testbed.Client;
 
 namespace Testbed.Testing.Simulation;
 
@@ -18,6 +18,8 @@ internal sealed class PostgresLogin(string user, string password)
     private const int Sasl = 10;
     private const int SaslChallenge = 11;
     private const int SaslDone = 12;
+
+    private static readonly ScramMechanism Scram = ScramMechanism.Sha256;
 
     // Salting is slow on purpose, and each run opens many connections.
     private static readonly ConcurrentDictionary<(string Password, string Salt), byte[]> Salted = new();
@@ -33,7 +35,7 @@ internal sealed class PostgresLogin(string user, string password)
             "md5" + Hash([.. Bytes(Hash(Bytes(password + user))), .. request.Rest]))),
         Sasl => Password(
         [
-            .. PostgresMessage.Text("SCRAM-SHA-256"), .. PostgresMessage.Int($"n,,{_first}".Length),
+            .. PostgresMessage.Text(Scram.Name), .. PostgresMessage.Int($"n,,{_first}".Length),
             .. Bytes($"n,,{_first}"),
         ]),
         SaslChallenge => Password(Bytes(Prove(Encoding.UTF8.GetString(request.Rest)))),
@@ -49,17 +51,11 @@ internal sealed class PostgresLogin(string user, string password)
 
     private string Prove(string challenge)
     {
-        var parts = challenge.Split(',').ToDictionary(static one => one[0], static one => one[2..]);
-        var salted = Salted.GetOrAdd((password, parts['s']), known => Rfc2898DeriveBytes.Pbkdf2(
-            known.Password,
-            Convert.FromBase64String(known.Salt),
-            int.Parse(parts['i'], CultureInfo.InvariantCulture),
-            HashAlgorithmName.SHA256,
-            SHA256.HashSizeInBytes));
-        var key = HMACSHA256.HashData(salted, "Client Key"u8);
-        var last = $"c=biws,r={parts['r']}";
-        var signature = HMACSHA256.HashData(SHA256.HashData(key), Bytes($"{_first},{challenge},{last}"));
-        var proof = key.Zip(signature, static (one, other) => (byte)(one ^ other));
-        return $"{last},p={Convert.ToBase64String([.. proof])}";
+        var iterations = int.Parse(ScramText.Value(challenge, "i")!, CultureInfo.InvariantCulture);
+        var salted = Salted.GetOrAdd(
+            (password, ScramText.Value(challenge, "s")!),
+            known => Scram.Salt(known.Password, Convert.FromBase64String(known.Salt), iterations));
+        var last = $"c=biws,r={ScramText.Value(challenge, "r")}";
+        return $"{last},p={Convert.ToBase64String(Scram.Proof(salted, $"{_first},{challenge},{last}"))}";
     }
 }

@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.IO.Hashing;
 using System.Linq;
 using System.Text;
@@ -7,7 +6,7 @@ using System.Text;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>Describes the server and its databases, without the facts that differ between runs.</summary>
-internal sealed class MongoCatalog(RealMongo real, MongoClock clock)
+internal sealed class MongoCatalog(RealMongo real, MongoClock clock, MongoCollections collections)
 {
     private const string HelloFields = "max*|minWireVersion|logicalSessionTimeoutMinutes|readOnly|ok";
     private const string StableFigures = "db|ns|collections|views|objects|count|indexes|nindexes|capped|max"
@@ -69,15 +68,6 @@ internal sealed class MongoCatalog(RealMongo real, MongoClock clock)
         return reply;
     }
 
-    /// <summary>Returns all collections that exist.</summary>
-    public List<MongoPlace> Collections() =>
-    [
-        .. from database in real.Databases.Order(StringComparer.Ordinal)
-           let listed = real.Send(database, new() { ["listCollections"] = 1, ["nameOnly"] = true })
-           from entry in MongoReplies.BatchOf(listed)
-           select new MongoPlace(database, entry.Text("name")),
-    ];
-
     private static BsonFields Only(BsonFields document, string names)
     {
         var part = new BsonFields();
@@ -134,7 +124,7 @@ internal sealed class MongoCatalog(RealMongo real, MongoClock clock)
 
     private BsonFields Databases(BsonFields filter)
     {
-        var all = Collections().Select(static place => place.Database)
+        var all = collections.All().Select(static place => place.Database)
             .Union([MongoLink.Admin, "config", "local"])
             .Order(StringComparer.Ordinal)
             .Select(

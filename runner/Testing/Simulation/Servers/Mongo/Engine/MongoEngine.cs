@@ -21,7 +21,6 @@ internal sealed class MongoEngine
     private readonly SeededWrites _writes;
     private readonly MongoExpiry _expiry;
     private readonly Action _changed;
-    private readonly HashSet<MongoPlace> _timeSeries = [];
 
     /// <param name="real">The open server.</param>
     /// <param name="server">Gives the virtual time and the seed.</param>
@@ -36,12 +35,15 @@ internal sealed class MongoEngine
         _expiry = new MongoExpiry(server, command => Run(command, server.Host).Reply);
         Transactions = new MongoTransactions(real, server) { Ended = changed };
         Cursors = new MongoCursors(real, _clock);
-        Catalog = new MongoCatalog(real, _clock);
+        Collections = new MongoCollections(real);
+        Catalog = new MongoCatalog(real, _clock, Collections);
     }
 
     public MongoTransactions Transactions { get; }
 
     public MongoCursors Cursors { get; }
+
+    public MongoCollections Collections { get; }
 
     public MongoCatalog Catalog { get; }
 
@@ -68,6 +70,7 @@ internal sealed class MongoEngine
         if (Commits(command))
         {
             _clock.OnWritten(TimeOf(reply), MongoReplies.CountOf(reply) ?? 1);
+            Collections.OnCommitted(command);
             _changed();
         }
         return new(Stabilize(reply), Blockers: []);
@@ -122,11 +125,10 @@ internal sealed class MongoEngine
         if (command.Kind == MongoCommandKind.Schema)
         {
             _expiry.Rewrite(command);
-            _timeSeries.UnionWith(body.Has("timeseries") ? command.Places : []);
         }
         else
         {
-            _queries.Rewrite(body, _timeSeries.Contains(command.Place));
+            _queries.Rewrite(body, Collections.IsTimeSeries(command.Place));
         }
         command.Writes.ForEach(write => _writes.Rewrite(write, one => HasMatch(one, Transactions.Of(given))));
         return command;

@@ -25,7 +25,10 @@ internal sealed class SeededQueries(MongoClock clock, Prng random)
             stages.Insert(0, ById);
         }
         command.Change<BsonFields>("filter", Filter);
-        command.Change<BsonFields>("query", Filter);
+        if (command.FirstName is "count" or "distinct")    // SeededWrites has the query of findAndModify
+        {
+            command.Change<BsonFields>("query", Filter);
+        }
         command.Change<BsonFields>("projection", Expression);
         command.Change<BsonFields>("fields", Expression);
         command.Change<BsonFields>("let", variables => Expression(variables, hasDocument: false));
