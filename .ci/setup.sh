@@ -6,6 +6,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en
 export MSBUILDDISABLENODEREUSE=1 MSBUILDTERMINALLOGGER=off
 export UseSharedCompilation=true    # a compiler that starts anew for each project takes twice as long
 export DOTNET_TieredPGO=0           # most processes end before profiling pays off
+export PATH=$PATH:$PWD/artifacts/mongodb/bin    # last, because the folder has other programs too
 
 readonly attempts_max=4
 readonly clients=(kcat iproute2 python3-kafka python3-confluent-kafka python3-lz4 python3-snappy python3-zstandard)
@@ -87,10 +88,9 @@ install_seaweedfs() {
             retry micromamba create -q -y -p "$folder" --override-channels -c conda-forge seaweedfs; }
 }
 
-# Debian has no MongoDB. The folder comes last on the PATH, because it has other programs too.
+# Debian has no MongoDB.
 install_mongodb() {
     local folder=$PWD/artifacts/mongodb
-    export PATH=$PATH:$folder/bin
     command -v mongod >/dev/null ||
         { command -v micromamba >/dev/null &&
             retry micromamba create -q -y -p "$folder" --override-channels -c conda-forge mongodb; }

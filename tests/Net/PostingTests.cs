@@ -14,8 +14,10 @@ namespace Testbed.Tests.Net;
 public sealed class PostingTests
 {
     private const int Producers = 4;
-    private const int ItemsEach = 250_000;
-    private const int LoneItems = 100_000;
+
+    // On a busy machine, each wait for the shard can cost a time slice.
+    private static readonly int ItemsEach = LongTheoryAttribute.IsWanted ? 250_000 : 25_000;
+    private static readonly int LoneItems = LongTheoryAttribute.IsWanted ? 100_000 : 10_000;
 
     public static TheoryData<bool> AllWorlds => Worlds.All;
 
@@ -25,7 +27,7 @@ public sealed class PostingTests
     /// </summary>
     [Theory]
     [MemberData(nameof(AllWorlds))]
-    public async Task No_wake_up_is_lost_among_a_million_items_of_four_threads(bool portable)
+    public async Task No_wake_up_is_lost_among_the_items_of_four_threads(bool portable)
     {
         await using var shard = new TestShard(portable);
         var producers = new Task[Producers];

@@ -15,8 +15,9 @@ public sealed class OrderOnlyTests(ITestOutputHelper output)
     private const int Orders = 24;
     private const long DrawnPostDelayTicksMax = 20_000;
 
+    /// <summary>This bug is in the project that compiles fastest. The long test has all bugs.</summary>
     [Theory]
-    [MemberData(nameof(PlantedOrderBugs.Names), MemberType = typeof(PlantedOrderBugs))]
+    [InlineData("new-segment-deleted")]
     public Task Exploring_finds_a_bug_that_time_order_misses(string name) => Compare(name, seeds: 15);
 
     [LongTheory]

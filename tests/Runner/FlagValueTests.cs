@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Runner;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Runner;
@@ -50,7 +51,7 @@ public sealed class FlagValueTests
         Assert.Equal("@orders", parsed.GetValue<string>("--topic"));
     }
 
-    /// <summary>Each flag with each value, alone, after each switch, and after itself.</summary>
+    /// <summary>Each flag with each value, alone and after itself. Some also follow each switch.</summary>
     private static IEnumerable<string[]> CommandLines()
     {
         var root = CommandLine.Parse([], Nowhere).Parsed.RootCommandResult.Command;
@@ -63,7 +64,8 @@ public sealed class FlagValueTests
                 foreach (var value in Values)
                 {
                     yield return [.. path, flag, .. value, flag, .. value];
-                    foreach (var before in switches)
+                    var triesSwitches = LongTheoryAttribute.IsWanted || value is [] or ["x"];
+                    foreach (var before in triesSwitches ? switches : [[]])
                     {
                         yield return [.. path, .. before, flag, .. value];
                     }

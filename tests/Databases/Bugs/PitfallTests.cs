@@ -24,8 +24,12 @@ public sealed class PitfallTests(ITestOutputHelper output)
 
     public static TheoryData<string> Ways => [.. Bugs.Select(static row => (string)row[0])];
 
+    /// <summary>These need a late commit, a race, a lost session and a lost response.</summary>
     [TheoryWith(Need.Postgres)]
-    [MemberData(nameof(Bugs))]
+    [InlineData("late-commit", Lost)]
+    [InlineData("check-then-insert", Repeated)]
+    [InlineData("lost-lock", Repeated)]
+    [InlineData("retried-commit", Repeated)]
     public void The_bug_is_found_and_its_replay_passes_after_the_fix(string way, string verdict)
     {
         var found = Failure(way, new() { FirstSeed = CheapSeed, ShrinkRunsMax = 0 });

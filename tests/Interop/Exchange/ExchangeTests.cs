@@ -8,12 +8,12 @@ namespace Testbed.Tests.Interop;
 public sealed class ExchangeTests(BrokerFixture fixture) : IClassFixture<BrokerFixture>
 {
     [TheoryWith(Need.Kcat | Need.ConfluentPython | Need.KafkaPython)]
-    [Exchange(ExchangeWriter.KafkaJs, "none")]
+    [Exchange(ExchangeWriter.KafkaJs, "none", isLong: true)]
     [Exchange(ExchangeWriter.KafkaJs, "gzip")]
     [Exchange(ExchangeWriter.KafkaPython, "none", isLong: true)]
     [Exchange(ExchangeWriter.KafkaPython, "gzip", isLong: true)]
     [Exchange(ExchangeWriter.KafkaPython, "snappy")]
-    [Exchange(ExchangeWriter.KafkaPython, "lz4")]
+    [Exchange(ExchangeWriter.KafkaPython, "lz4", isLong: true)]
     [Exchange(ExchangeWriter.KafkaPython, "zstd", isLong: true)]
     [Exchange(ExchangeWriter.Confluent, "none", isLong: true)]
     [Exchange(ExchangeWriter.Confluent, "gzip", isLong: true)]

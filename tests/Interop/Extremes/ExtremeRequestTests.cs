@@ -20,8 +20,10 @@ namespace Testbed.Tests.Interop;
 /// <summary>Sends extreme requests to a node with the heap of a container of 512 MiB.</summary>
 public sealed class ExtremeRequestTests(ITestOutputHelper output)
 {
-    private const int RoundsMin = 10;
+    private const int LongRounds = 10;
+    private const int SucceededApisMin = 45;
 
+    private static readonly int RoundsMin = LongTheoryAttribute.IsWanted ? LongRounds : 2;
     private static readonly string[]? Apis = Environment.GetEnvironmentVariable("EXTREME_APIS")?.Split(',');
 
     [Fact]
@@ -39,7 +41,7 @@ public sealed class ExtremeRequestTests(ITestOutputHelper output)
         using (var client = new ExtremeClient(Variable("EXTREME_SEED") ?? 1, port))
         {
             await Run(client, broker);
-            Assert.InRange(client.SucceededApiCount, Apis is null ? 45 : 1, int.MaxValue);
+            Assert.InRange(client.SucceededApiCount, Apis is null ? SucceededApisMin : 1, int.MaxValue);
         }
 
         using (var process = Process.GetProcessById(broker.ProcessId))
@@ -89,7 +91,7 @@ public sealed class ExtremeRequestTests(ITestOutputHelper output)
         var (time, minutes) = (Stopwatch.StartNew(), Variable("EXTREME_MINUTES") ?? 0);
         try
         {
-            for (var round = 0; round < RoundsMin || time.Elapsed.TotalMinutes < minutes; round++)
+            for (var round = 0; round < RoundsOf(client) || time.Elapsed.TotalMinutes < minutes; round++)
             {
                 client.SendRound(Apis);
             }
@@ -104,6 +106,10 @@ public sealed class ExtremeRequestTests(ITestOutputHelper output)
             output.WriteLine(string.Join('\n', client.Report));
         }
     }
+
+    /// <summary>Further rounds follow while too few APIs have accepted a request.</summary>
+    private static int RoundsOf(ExtremeClient client) =>
+        client.SucceededApiCount < SucceededApisMin ? LongRounds : RoundsMin;
 
     private static int? Variable(string name) => Environment.GetEnvironmentVariable(name) is { } text
         ? int.Parse(text, CultureInfo.InvariantCulture)

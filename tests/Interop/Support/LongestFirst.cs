@@ -11,6 +11,10 @@ public sealed class LongestFirst : ITestCollectionOrderer
 {
     private static readonly string[] Longest =
     [
+        nameof(ProcedureTests),
+        nameof(ExtremeRequestTests),
+        nameof(ConsolePageTests),
+        nameof(TestCommandTests),
         nameof(ConformanceTests),
         nameof(GroupFaultTests),
         nameof(TransactionFaultTests),

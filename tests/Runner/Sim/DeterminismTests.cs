@@ -80,6 +80,7 @@ public sealed class DeterminismTests
         var start = new ProcessStartInfo("dotnet", arguments);
         start.Environment["DOTNET_PROCESSOR_COUNT"] = processors;
         start.Environment["DOTNET_TieredCompilation"] = tiered;
+        start.Environment["DOTNET_TC_CallCountingDelayMs"] = "0";    // optimizes hot methods early
         var output = (await ProcessRun.Of(start)).Succeeded();
         return
         [

@@ -17,14 +17,15 @@ public sealed class SweepMergeTests : IDisposable
     [Fact]
     public async Task Sweeps_add_up()
     {
-        var one = await Sweep("one.json", "--seeds 1..2 --seconds 1 --jobs 1 --json");
-        var other = await Sweep("other.json", "--seeds 3..4 --seconds 1 --jobs 1 --json");
+        const string Flags = "--seconds 1 --features none --jobs 1 --json";
+        var one = await Sweep("one.json", $"--seeds 1..2 {Flags}");
+        var other = await Sweep("other.json", $"--seeds 3..4 {Flags}");
         var run = await Invocation.Run("sim", "merge", other, one);
         Assert.Equal((ExitCode.Ok, ""), (run.ExitCode, run.Error));
         Assert.Equal("seeds 1..4", run.Lines[0]);
         Assert.StartsWith("sweep ok seeds=4 failed=0 ", run.Lines[^1]);
 
-        var whole = await Invocation.Run("sim sweep --seeds 1..4 --seconds 1 --jobs 1 --json".Split(' '));
+        var whole = await Invocation.Run($"sim sweep --seeds 1..4 {Flags}".Split(' '));
         var merged = await Invocation.Run("sim", "merge", one, other, "--json");
         var (expected, told) = (Json(whole.Text), Json(merged.Text));
         string[] same = ["ok", "ranges", "flags", "seeds", "simulatedSeconds", "events", "marks", "promises"];

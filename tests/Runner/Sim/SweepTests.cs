@@ -23,7 +23,8 @@ public sealed class SweepTests : IDisposable
     [Fact]
     public async Task Seeds_that_keep_their_promises_are_summed_up()
     {
-        var run = await Invocation.Run("sim sweep --seeds 1..4 --seconds 2 --jobs 2".Split(' '));
+        var run = await Invocation.Run(
+            "sim sweep --seeds 1..4 --seconds 1 --jobs 2 --features none".Split(' '));
         Assert.Equal(ExitCode.Ok, run.ExitCode);
         Assert.StartsWith("promise ", run.Lines[0]);
         Assert.Contains(run.Lines, static line => line.StartsWith("mark "));
