@@ -190,7 +190,7 @@ internal static class UndoneFixes
 
         // A healthy disk is blamed, although the metadata still assigns the moved replica to the dead one.
         new("unreported-move-from-a-dead-disk", ["E1"], [
-            new("sim/Strict/Causes/ErrorsHaveCauses.cs", "{ OfflineReason: not NotFound }", "{ }"),
+            new("sim/Strict/Causes/ErrorsHaveCauses.cs", ", .. AssignedDisks(call.Server, replica)", ""),
         ]),
 
         // The throttled cleaner goes on with a log that has gone offline, and the other logs wait.

@@ -3,6 +3,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Node.Coordinators;
+using Testbed.Node.Replication;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
@@ -102,13 +103,30 @@ internal sealed class ErrorsHaveCauses(Cluster cluster, Disturbances disturbance
     /// </summary>
     private IEnumerable<SimDisk> DisksOf(ServedCall call, Refusal refusal)
     {
-        // Such a log names an arbitrary disk. That disk may have the files of a move that was never reported.
-        const string NotFound = "it is in no online log directory";
         var all = call.Server.Node.Disks;
-        return refusal.Replica is { Name: var name, Log: { OfflineReason: not NotFound } log }
+        return refusal.Replica is { Name: var name, Log: var log } replica
             && disturbances.LastChangeOf(name.Topic) < call.BeganAt
             && all.First(it => it.Name == log.LogDir.Disk.Name) is var own
-            && own.Tree.FindDirectory(log.Directory) is not null ? [own] : all;
+            && own.Tree.FindDirectory(log.Directory) is not null
+                ? [own, .. AssignedDisks(call.Server, replica)]
+                : all;
+    }
+
+    /// <summary>
+    /// Returns the disk that the metadata assigns to an offline replica. After an unreported move,
+    /// another disk has the files. A disk that was dead at the start has no id, so it may be the one.
+    /// </summary>
+    private static IEnumerable<SimDisk> AssignedDisks(BrokerMachine server, Partition replica)
+    {
+        if (!replica.Log.IsOffline || server.Running?.Metadata.Image.Topic(replica.TopicId) is not { } topic)
+        {
+            return [];
+        }
+        var assigned = topic.Partitions[replica.Name.Partition].DirectoryOf(server.Node.Id.Value);
+        var directories = server.Running.Directories;
+        var id = directories.Any(it => it.Id == assigned) ? assigned : Uuid.Zero;
+        return server.Node.Disks.Where(
+            disk => directories.Any(it => it.Id == id && it.Disk.Name == disk.Name));
     }
 
     private static bool HasDeletedRecords(ServedCall call, Refusal refusal) =>
