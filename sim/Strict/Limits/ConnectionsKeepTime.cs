@@ -51,10 +51,10 @@ internal sealed class ConnectionsKeepTime(Cluster cluster, Disturbances disturba
             return;
         }
         var idleMs = NodeClock.MsAtMost(Now.MsSince(use.AnsweredAt));
-        if (cluster.World.Promises.Judges(LimitChecks.TooEarly) && idleMs < use.IdleMsMax)
+        if (cluster.World.Promises.Judges(WaitPromises.TooEarly) && idleMs < use.IdleMsMax)
         {
             var words = $"{connection.Remote} is disconnected as idle {idleMs} ms after a response";
-            cluster.World.Fail(new BrokenPromise(LimitChecks.TooEarly, words), closer);
+            cluster.World.Fail(new BrokenPromise(WaitPromises.TooEarly, words), closer);
         }
     }
 
@@ -75,7 +75,7 @@ internal sealed class ConnectionsKeepTime(Cluster cluster, Disturbances disturba
         if (use.ThrottleMs > 0)
         {
             var isLate = connection.IsMuted && node.HasOutlasted(use.AnsweredAt, use.ThrottleMs);
-            use.Last.Check(LimitChecks.TooLate, isLate ? $"mutes for more than {use.ThrottleMs} ms" : null);
+            use.Last.Check(WaitPromises.TooLate, isLate ? $"mutes for more than {use.ThrottleMs} ms" : null);
         }
         if (connection.LastActive != use.Active.OwnTime || !connection.HasNothingToSend)
         {
@@ -83,7 +83,8 @@ internal sealed class ConnectionsKeepTime(Cluster cluster, Disturbances disturba
         }
         else if (use.IdleMsMax is >= 0 and < int.MaxValue && node.HasOutlasted(use.Active.At, use.IdleMsMax))
         {
-            use.Last.Check(LimitChecks.TooLate, $"leaves a connection idle for more than {use.IdleMsMax} ms");
+            use.Last.Check(
+                WaitPromises.TooLate, $"leaves a connection idle for more than {use.IdleMsMax} ms");
         }
     }
 

@@ -34,7 +34,7 @@ internal sealed class FetchesWait : IOracle
                 .Where(it => follower < 0 || it.Partition!.Settings.ThrottledLeaders
                     .Contains(it.Key.Partition, call.Node) == false)
                 .Sum(it => long.Min(ActiveBytes(call, it) ?? 0, int.Max(0, it.Spec.MaxBytes)));
-            call.Check(LimitChecks.TooLate, bytes < request.MinBytes ? null
+            call.Check(WaitPromises.TooLate, bytes < request.MinBytes ? null
                 : $"waits for MinBytes {request.MinBytes}, although {bytes} bytes can be read");
         }
     }
@@ -71,9 +71,9 @@ internal sealed class FetchesWait : IOracle
             && call.WaitedMsAtMost() < request.MaxWaitMs)
         {
             var mustWait = call.Fetching() is { } fetch
-                ? IsShort(call, request, fetch) && call.Judges(LimitChecks.TooEarly, ExcuseFor(call, fetch))
+                ? IsShort(call, request, fetch) && call.Judges(WaitPromises.TooEarly, ExcuseFor(call, fetch))
                 : MustWaitInQuorum(call, request, (FetchResponse)response);
-            call.Check(LimitChecks.TooEarly, !mustWait ? null : $"ends after {call.WaitedMsAtMost()} ms "
+            call.Check(WaitPromises.TooEarly, !mustWait ? null : $"ends after {call.WaitedMsAtMost()} ms "
                 + $"without MinBytes {request.MinBytes}, although MaxWaitMs is {request.MaxWaitMs}");
         }
     }

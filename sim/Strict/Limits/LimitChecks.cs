@@ -7,8 +7,6 @@ namespace Testbed.Sim.Oracles;
 /// <summary>The promises about limits, and the facts about a call that their checks share.</summary>
 internal static class LimitChecks
 {
-    public const string TooEarly = WaitPromises.TooEarly;
-    public const string TooLate = WaitPromises.TooLate;
     public const string Size = "fetch-size";
     public const string Slots = "session-slots";
     public const string BusyLoop = "busy-loop";

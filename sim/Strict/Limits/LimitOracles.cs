@@ -53,7 +53,7 @@ internal sealed class LimitOracles
         if (ReadsDamage(call))
         {
             _cluster.World.Promises.Count(
-                [LimitChecks.TooEarly, LimitChecks.TooLate, LimitChecks.Size], Excuse.Damage);
+                [WaitPromises.TooEarly, WaitPromises.TooLate, LimitChecks.Size], Excuse.Damage);
         }
         else
         {

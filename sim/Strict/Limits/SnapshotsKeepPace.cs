@@ -35,11 +35,11 @@ internal sealed class SnapshotsKeepPace(Cluster cluster, Disturbances disturbanc
         var byTime = intervalMs > 0 ? NodeClock.MsAtMost(World.Now.MsSince(default)) / intervalMs : 0;
         var count = _taken.GetValueOrDefault(quorum).Count + 1;
         _taken[quorum] = (count, quorum.CommittedBytes);
-        if (World.Promises.Judges(LimitChecks.TooEarly)
+        if (World.Promises.Judges(WaitPromises.TooEarly)
             && count > byTime + (quorum.CommittedBytes / BytesMaxOf(machine)))
         {
             var words = $"the node has taken {count} snapshots for {quorum.CommittedBytes} bytes of metadata";
-            World.Fail(new BrokenPromise(LimitChecks.TooEarly, words), node);
+            World.Fail(new BrokenPromise(WaitPromises.TooEarly, words), node);
         }
     }
 
@@ -50,14 +50,14 @@ internal sealed class SnapshotsKeepPace(Cluster cluster, Disturbances disturbanc
         {
             return;
         }
-        var isJudged = World.Promises.Judges(LimitChecks.TooLate, disturbances.ExcuseSince(_lookedAt));
+        var isJudged = World.Promises.Judges(WaitPromises.TooLate, disturbances.ExcuseSince(_lookedAt));
         _lookedAt = World.Now;
         foreach (var machine in cluster.Machines)
         {
             var (node, work) = (machine.Node.Id, DueWorkOf(machine));
             if (isJudged && work is not null && work == _due.GetValueOrDefault(node))
             {
-                World.Fail(new BrokenPromise(LimitChecks.TooLate, $"for {DueMs} ms, {work}"), node);
+                World.Fail(new BrokenPromise(WaitPromises.TooLate, $"for {DueMs} ms, {work}"), node);
             }
             _due[node] = work;
         }

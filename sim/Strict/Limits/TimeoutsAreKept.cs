@@ -19,14 +19,14 @@ internal sealed class TimeoutsAreKept(Cluster cluster, Disturbances disturbances
         if (call.Errors.Contains(ErrorCode.RequestTimedOut) && TimeoutMsOf(call.Request) is { } timeoutMs
             && call.Server.Running is { Metadata.Problem: null })
         {
-            call.Check(LimitChecks.TooEarly, call.WaitedMsAtMost() >= timeoutMs ? null
+            call.Check(WaitPromises.TooEarly, call.WaitedMsAtMost() >= timeoutMs ? null
                 : $"times out after {call.WaitedMsAtMost()} ms instead of {timeoutMs}");
         }
 
         if (call.Api is ApiKey.InitProducerId or ApiKey.AddOffsetsToTxn or ApiKey.EndTxn
             && call.Errors.Contains(ErrorCode.ConcurrentTransactions))
         {
-            call.Check(LimitChecks.TooEarly, call.WaitedMsAtMost() >= HoldMsOf(call) ? null
+            call.Check(WaitPromises.TooEarly, call.WaitedMsAtMost() >= HoldMsOf(call) ? null
                 : $"does not wait {HoldMsOf(call)} ms for the previous transaction");
         }
     }
@@ -41,12 +41,12 @@ internal sealed class TimeoutsAreKept(Cluster cluster, Disturbances disturbances
             call.DueAt = Instant.Min(call.DueAt, Now.PlusMs(limitMs));
             var isLate =
                 Now.MsSince(Instant.Max(call.DueAt, call.Server.Node.PausedUntil)) > WaitPromises.WakeMs;
-            call.Check(LimitChecks.TooLate, isLate ? $"outlasts TimeoutMs {request.TimeoutMs}" : null);
+            call.Check(WaitPromises.TooLate, isLate ? $"outlasts TimeoutMs {request.TimeoutMs}" : null);
         }
         else if (CoordinatorMsOf(call) is { } waitsMs && disturbances.IsTimely)
         {
             var isLate = call.Server.Node.HasOutlasted(call.BeganAt, waitsMs);
-            call.Check(LimitChecks.TooLate, isLate ? $"outlasts the coordinator's {waitsMs} ms" : null);
+            call.Check(WaitPromises.TooLate, isLate ? $"outlasts the coordinator's {waitsMs} ms" : null);
         }
     }
 
