@@ -79,14 +79,36 @@ internal static class ClusterFeatures
         };
     }
 
-    /// <summary>A follower that returns to a busy topic then has much to copy under its throttle.</summary>
-    public static Plan ThrottledTopic(Plan plan, Prng _)
+    /// <summary>
+    /// Fills and throttles the first topic, and stops brokers for a while. They then have much to copy, in
+    /// many small fetches.
+    /// </summary>
+    public static Plan ThrottledTopic(Plan plan, Prng random)
     {
-        var clients = plan.Clients.Select(
-            static it => it is ClusterAdminPlan admin ? admin with { ThrottlesTopic = true } : it);
-        return plan.Topics[0].Replicas > 1 && plan.Clients.OfType<ClusterAdminPlan>().Any()
-            ? plan with { Clients = [.. clients] }
-            : plan;
+        if (plan.Topics[0].Replicas == 1 || plan.Faults.Count == 0)
+        {
+            return plan;
+        }
+        var admin = plan.Clients.OfType<ClusterAdminPlan>().FirstOrDefault()
+            ?? new ClusterAdminPlan { Id = ClusterAdmin, Topic = plan.Topics[0].Name, PauseMsMax = 4_000 };
+        var brokers = Shuffled(plan, random).Take(2);
+        var outages = brokers.Select(id => new ProcessCrash(id, random.Between(800, 1_500))
+        {
+            AtMs = random.Between(plan.DurationMs / 3, plan.DurationMs * 3 / 4),
+        });
+        var fetchBytes = $"{random.Between(1_000, 2_000)}";
+        var nodes = plan.Nodes.Select(
+            it => it with { Settings = it.Settings.SetItem("replica.fetch.max.bytes", fetchBytes) });
+        var others = plan.Clients.Where(it => it.Id != admin.Id).Select(Busy);
+        return With(plan, outages) with
+        {
+            Nodes = [.. nodes],
+            Clients = [.. others, admin with { ThrottlesTopic = true }],
+        };
+
+        ClientPlan Busy(ClientPlan client) => client is ProducerPlan it && it.Topic == admin.Topic
+            ? it with { ValueBytesMax = 1_000, Codec = default }
+            : client;
     }
 
     /// <summary>

@@ -37,7 +37,7 @@ internal static class PlanFeatures
         {
             Marks = [new("client.broker-unregistered", 1_000), new("replica-throttled", 1_000)],
         },
-        new("throttled-topic", OneIn: 2, ClusterFeatures.ThrottledTopic),
+        new("throttled-topic", OneIn: 3, ClusterFeatures.ThrottledTopic),
         new("lagging-followers", OneIn: 3, ClusterFeatures.LaggingFollowers)
         {
             Marks = [new("follower-lagged", 1_000)],

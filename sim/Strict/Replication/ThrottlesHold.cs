@@ -5,6 +5,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Node.Controller;
+using Testbed.Node.Requests;
 using Testbed.Sim.Runs;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -23,6 +24,8 @@ internal sealed class ThrottlesHold(Cluster cluster, Disturbances disturbances)
     /// A broker may use the last second's allowance and the next half second's. The rest is slack.
     /// </summary>
     private const long BurstMs = 1_800;
+
+    private const long BackToBackMs = 200;
 
     private readonly Dictionary<(NodeId Leader, NodeId Follower, string Side), Transfer> _transfers = [];
 
@@ -49,13 +52,15 @@ internal sealed class ThrottlesHold(Cluster cluster, Disturbances disturbances)
         }
         var (key, now) = ((call.Node, call.Sender, side), cluster.World.Now);
         cluster.World.Trace.Mark(call.Node, "replica-throttled");
+        var rate = long.Parse(text, CultureInfo.InvariantCulture);
+        var isKnown = machine != call.Server && FollowerKnows(machine, fetched);
+        var next = new Transfer(configs, image.AppliedEnd, now, 0, isKnown ? call.Exchange.Connection : null);
         if (!_transfers.TryGetValue(key, out var last)
-            || !cluster.World.Promises.Judges(PromiseId, ExcuseFor(call, machine, last, configs)))
+            || !cluster.World.Promises.Judges(PromiseId, ExcuseFor(call, machine, last, next)))
         {
-            _transfers[key] = new Transfer(configs, image.AppliedEnd, now, 0);
+            _transfers[key] = next;
             return;
         }
-        var rate = long.Parse(text, CultureInfo.InvariantCulture);
         var unpaid = long.Max(0, last.UnpaidBytes - (long)((double)rate * now.MsSince(last.At) / 1_000));
         if (unpaid * 1_000 / BurstMs > rate)
         {
@@ -66,21 +71,36 @@ internal sealed class ThrottlesHold(Cluster cluster, Disturbances disturbances)
 
         // After a change of the metadata, this fetch may have begun before its replicas were throttled.
         var charged = last.Metadata == image.AppliedEnd ? bytes : 0;
-        _transfers[key] = new Transfer(configs, image.AppliedEnd, now, unpaid + charged);
+        _transfers[key] = next with { UnpaidBytes = unpaid + charged };
     }
 
     /// <summary>A new process has a new allowance, and a follower counts only what has reached it.</summary>
-    private Excuse ExcuseFor(
-        ServedCall call,
-        BrokerMachine machine,
-        Transfer last,
-        ImmutableSortedDictionary<string, string> configs)
+    private Excuse ExcuseFor(ServedCall call, BrokerMachine machine, Transfer last, Transfer next)
     {
         var mayLoseResponse =
             disturbances.HinderedUntil >= last.At || disturbances.TroubledUntil(call.Node) >= last.At;
         var isHit = disturbances.TroubledUntil(machine.Node.Id) >= last.At
             || (machine != call.Server && mayLoseResponse);
-        return Excuse.Fault.If(isHit).Or(Excuse.Change.If(!ReferenceEquals(last.Configs, configs)));
+
+        // Followers catch up right after a fault. A prompt next fetch shows that the response has arrived.
+        var hasArrived = next.Connection is not null && next.Connection == last.Connection
+            && next.Metadata == last.Metadata && next.At.MsSince(last.At) <= BackToBackMs;
+        return Excuse.Fault.If(isHit && !hasArrived)
+            .Or(Excuse.Change.If(!ReferenceEquals(last.Configs, next.Configs)));
+    }
+
+    /// <summary>Whether the follower has applied the metadata that throttles all of these records.</summary>
+    private static bool FollowerKnows(BrokerMachine follower, FetchResponse fetched)
+    {
+        var (node, id) = (follower.Running!, follower.Node.Id);
+        return fetched.Responses.All(topic => topic.Partitions
+            .Where(static part => part.Records.SizeBytes > 0)
+            .All(part => Knows(topic.TopicId, part.PartitionIndex)));
+
+        bool Knows(Uuid topic, int index) =>
+            node.Partitions.Find(topic, index) is { Log.IsOffline: false } replica
+            && replica.Settings.ThrottledFollowers.Contains(index, id)
+            && node.Metadata.Image.Topic(topic)?.Partitions[index].Isr.Contains(id.Value) == false;
     }
 
     private static int ThrottledBytes(
@@ -93,7 +113,14 @@ internal sealed class ThrottlesHold(Cluster cluster, Disturbances disturbances)
                 ? part.Records.SizeBytes
                 : 0);
 
-    /// <summary>The last throttled fetch, and the bytes that the time until then has not paid for.</summary>
+    /// <summary>
+    /// The last throttled fetch, and the bytes that the time until then has not paid for. It has a connection
+    /// only if the follower knows of its throttle.
+    /// </summary>
     private sealed record Transfer(
-        ImmutableSortedDictionary<string, string> Configs, Offset Metadata, Instant At, long UnpaidBytes);
+        ImmutableSortedDictionary<string, string> Configs,
+        Offset Metadata,
+        Instant At,
+        long UnpaidBytes,
+        ServerConnection? Connection);
 }
