@@ -193,6 +193,16 @@ internal static class UndoneFixes
             new("sim/Strict/Causes/ErrorsHaveCauses.cs", ", .. AssignedDisks(call.Server, replica)", ""),
         ]),
 
+        // After a power cut, a full disk refuses the copy of a torn tail, and the log stays offline.
+        new("torn-tail-on-a-full-disk", ["E4"], [
+            new("engine/Log/Recovery/LogTail.cs", "SpaceUse.StateCompaction", "SpaceUse.Records"),
+        ]),
+
+        // Two brokers wait for a third once more, and the first request for share state times out.
+        new("share-topic-waits-for-brokers", ["E3"], [
+            new("engine/Node/Coordinators/CoordinatorTopic.cs", " || !spec.WaitsForBrokers", ""),
+        ]),
+
         // The throttled cleaner goes on with a log that has gone offline, and the other logs wait.
         new("cleaner-busy-with-an-offline-log", ["upkeep"], [
             new("engine/Log/PartitionLog.cs", "Compaction.Stop();", ""),

@@ -15,6 +15,9 @@ internal sealed class FileCopy(IShard shard, IDisk source, LogDirectory target, 
     /// <summary>The leading bytes of the source that the target omits. Positions shift by as many.</summary>
     public long SkippedBytes { get; init; }
 
+    /// <summary>Decides how much of the target's reserve the copy may take.</summary>
+    public SpaceUse Use { get; init; } = SpaceUse.Records;
+
     /// <summary>
     /// Copies the bytes [<paramref name="start"/>, <paramref name="end"/>) to the same position in the target
     /// file, which must already have <paramref name="start"/> bytes.
@@ -53,7 +56,7 @@ internal sealed class FileCopy(IShard shard, IDisk source, LogDirectory target, 
             }
             // Do not write to a target directory that has failed since the copy started.
             var written = target.IsOffline ? IoStatus.Failed
-                : !target.Room.TryTake(SpaceUse.Records, wanted.Length) ? IoStatus.NoSpace
+                : !target.Room.TryTake(Use, wanted.Length) ? IoStatus.NoSpace
                 : (await target.Disk.Write(output, at - SkippedBytes, [wanted])).Status;
             outcome = new CopyOutcome(IoStatus.Ok, written);
             at += wanted.Length;

@@ -59,6 +59,7 @@ internal sealed class LogTail(IShard shard, LogStore store, LogState state, Offs
         var copy = new FileCopy(shard, store.Disk, store.LogDir, new ByteRateLimiter(0, shard.Now))
         {
             SkippedBytes = _start,
+            Use = SpaceUse.StateCompaction,    // the truncation gives the space back at once
         };
         if ((await copy.Run(_file.Path, path, _start, _file.Length)).IsOk)
         {

@@ -13,7 +13,7 @@ namespace Testbed.Log;
 ///   1/2          compaction, which needs space before it frees any
 ///   1/8          offset commits, other state of coordinators, new replicas and indexes
 ///   3/32         copies of share state, whose snapshots must be committed before older records can go
-///   1/16         compaction of that state, which lets commits go on
+///   1/16         compaction of that state, which lets commits go on; the copy of a torn tail
 /// </code>
 /// The rest, at most 4 MiB, is for the metadata log, checkpoints and transaction markers.
 /// </remarks>

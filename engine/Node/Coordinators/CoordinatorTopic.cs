@@ -103,7 +103,7 @@ internal sealed class CoordinatorTopic(NodeContext node, ControllerLink controll
         {
             return factor;
         }
-        var deadline = node.Shard.Now.PlusMs(DecidesAlone ? 0 : BrokerWaitMs);
+        var deadline = node.Shard.Now.PlusMs(DecidesAlone || !spec.WaitsForBrokers ? 0 : BrokerWaitMs);
         while (node.Image.Brokers.Count() < factor && node.Shard.Now < deadline)
         {
             await node.Shard.Delay(PollMs);
@@ -132,6 +132,9 @@ internal sealed record CoordinatorTopicSpec(
     Setting<int>? MinInSync = null)
 {
     public string CleanupPolicy { get; init; } = "compact";
+
+    /// <summary>Whether a cluster of fewer than three brokers waits for more before the creation.</summary>
+    public bool WaitsForBrokers { get; init; } = true;
 
     /// <summary>Returns further configs of the topic for its replication factor.</summary>
     public Func<int, (string Name, string Value)[]> MoreConfigs { get; init; } = static _ => [];

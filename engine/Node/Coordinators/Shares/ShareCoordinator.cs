@@ -26,6 +26,9 @@ internal sealed class ShareCoordinator(NodeContext node)
     {
         CleanupPolicy = "delete",
         MoreConfigs = static _ => [("retention.ms", "-1"), ("retention.bytes", "-1")],
+
+        // The groups' topic comes first, and has waited. A second wait would outlast the first request.
+        WaitsForBrokers = false,
     };
 
     public int WriteTimeoutMs { get; } = node.Settings.Values.Get(Setting.Share.WriteTimeoutMs);
