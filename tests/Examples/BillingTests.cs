@@ -1,26 +1,27 @@
+using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Billing;
 using Microsoft.Extensions.DependencyInjection;
 using Testbed.Testing.Simulation;
-using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Examples;
 
-/// <summary>A Generic Host worker, with a fake in the place of PostgreSQL.</summary>
+/// <summary>A Generic Host worker, with a fake in the place of PostgreSQL. BUG=1 breaks it.</summary>
 public sealed class BillingTests
 {
+    private static bool HasBug => Environment.GetEnvironmentVariable("BUG") == "1";
+
     [ClusterProperty(MaxTest = 15, VariedInputs = true)]
     public void Each_order_gets_one_invoice(SimulatedCluster cluster, Distinct<int> ids)
     {
         var store = new FakeInvoiceStore();
         cluster.RunProgram<BillingWorker>("billing", new()
         {
-            Settings = { ["Billing:CentsPerItem"] = "100" },
+            Settings = { ["Billing:CentsPerItem"] = "100", ["Billing:HasBug"] = $"{HasBug}" },
             ConfigureServices = services => services.AddSingleton<IInvoiceStore>(store),
         });
 
@@ -35,33 +36,12 @@ public sealed class BillingTests
         Assert.All(invoices, invoice => Assert.Equal(200, invoice.Cents));
     }
 
-    [Fact]
-    public void The_test_of_the_README_finds_an_order_that_is_billed_twice()
-    {
-        var blocks = File.ReadAllText($"{RepositoryFolder.Root}/README.md").Split("```");
-        var source = File.ReadAllText($"{RepositoryFolder.Root}/tests/Examples/BillingTests.cs");
-        var test = blocks.First(block => block.StartsWith("csharp")).Split("public void")[1];
-
-        var failure = Assert.Throws<ClusterPropertyException>(
-            new ClusterScenario(GetType(), nameof(Each_order_is_billed_once)).Check);
-
-        Assert.Contains(test.Replace(" ", ""), source.Replace(" ", ""));
-        Assert.Contains("[1, 1]", failure.Message);
-        Assert.Contains("at orders-0 offset 0 again", failure.Message);
-    }
-
-    internal void Each_order_is_billed_once(SimulatedCluster cluster, Distinct<int> ids)
-    {
-        cluster.RunProgram<BillingWorker>("billing", new() { ConfigureServices = UseFakeDatabase });
-        cluster.Produce("orders", ids.Select(id => new Order(id, Count: 2)));
-        cluster.RunUntilQuiet();
-
-        var invoices = cluster.ReadAll<int, Invoice>("invoices");
-        Assert.Equal(ids, invoices.Select(invoice => invoice.OrderId));
-    }
-
-    private static void UseFakeDatabase(IServiceCollection services) =>
-        services.AddSingleton<IInvoiceStore, FakeInvoiceStore>();
+    /// <summary>With the bug, the test above fails and prints this attribute.</summary>
+    [ClusterProperty(
+        VariedInputs = true,
+        Replay = "2:1:t::23/1.0/1.0/1.0/1.0/1.0:l:d8000:kill,101,after,produce,invoices,1,1900")]
+    public void Replayed_failure(SimulatedCluster cluster, Distinct<int> ids) =>
+        Each_order_gets_one_invoice(cluster, ids);
 
     private sealed class FakeInvoiceStore : IInvoiceStore
     {

@@ -63,7 +63,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         Assert.Matches(@"seed \d+ broke", sweep.Output);
     }
 
-    /// <summary>Prints the first failing seeds that docs/planted-bugs.md lists.</summary>
+    /// <summary>Prints the first failing seed of each bug.</summary>
     [LongTheory]
     [MemberData(nameof(OfTransactions))]
     public async Task A_sweep_with_transactions_finds_the_bug(string name)

@@ -1,4 +1,5 @@
 using System;
+using System.IO;
 using Testbed.Testing.Simulation;
 using Testbed.Tests.Shared;
 using Xunit;
@@ -25,6 +26,16 @@ public sealed class PostgresExampleTests(ITestOutputHelper output)
     [FactWith(Need.Postgres)]
     public void The_durable_inbox_passes() =>
         Check(typeof(DispatchExample), nameof(DispatchExample.Each_parcel_is_picked_up), runs: 3);
+
+    [FactWith(Need.Postgres)]
+    public void The_test_of_the_manual_passes()
+    {
+        var source = File.ReadAllText($"{RepositoryFolder.Root}/tests/Databases/Examples/BillingExample.cs");
+        var page = File.ReadAllText($"{RepositoryFolder.Root}/docs/testing-services.md");
+
+        Assert.Contains(source.Split("public void")[1], page);
+        Check(typeof(BillingExample), nameof(BillingExample.Each_order_gets_one_invoice), runs: 3);
+    }
 
     private void Check(Type example, string method, int runs)
     {

@@ -42,8 +42,8 @@ public sealed class BillingWorker(
     {
         var draft = new Invoice(Guid.NewGuid(), order.Id, order.Count * options.Value.CentsPerItem);
         var invoice = await store.GetOrAddAsync(draft, cancellation);
-        await producer.ProduceAsync(
-            "invoices", new() { Key = order.Id, Value = JsonSerializer.Serialize(invoice) }, cancellation);
+        var text = JsonSerializer.Serialize(options.Value.HasBug ? draft : invoice);
+        await producer.ProduceAsync("invoices", new() { Key = order.Id, Value = text }, cancellation);
         LogBilled(logger, order.Id, null);
     }
 
@@ -65,4 +65,7 @@ public sealed record Order(int Id, int Count);
 public sealed class BillingOptions
 {
     public int CentsPerItem { get; set; }
+
+    /// <summary>Publishes the draft instead of the stored invoice. Only a fault makes them differ.</summary>
+    public bool HasBug { get; set; }
 }

@@ -12,8 +12,9 @@ public sealed class FigureTests
     {
         var rows = LinesOf("README.md")
             .SkipWhile(static line => line != "## Headline figures")
-            .SkipWhile(static line => !line.StartsWith('|'))
-            .TakeWhile(static line => line.StartsWith('|'))
+            .Skip(1)
+            .TakeWhile(static line => !line.StartsWith('#'))
+            .Where(static line => line.StartsWith('|'))
             .ToList();
 
         Assert.NotEmpty(rows);

@@ -11,7 +11,7 @@ namespace Testbed.Tests.Interop;
 /// <summary>Runs the recipes of docs/testing-processes.md as they stand there.</summary>
 public sealed class RecipeTests(SqlServers servers) : IClassFixture<SqlServers>, IDisposable
 {
-    private const string Java = "Testing a process";
+    private const string Java = "A Java worker";
     private const string Database = "Kafka to a database";
 
     private readonly TemporaryFolder _folder = new();
@@ -22,6 +22,7 @@ public sealed class RecipeTests(SqlServers servers) : IClassFixture<SqlServers>,
 
     [TheoryWith(Need.ConfluentPython | Need.Sql)]
     [InlineData(Database, "--runs 2 --faults fail", "passed 2 runs with 2 faults: fail 2")]
+    [InlineData("A Python worker", "--runs 1", "Ok, billing passed")]
     [InlineData("HTTP to Kafka", "--runs 2 --jobs 2 --instances 2", "passed 2 runs with 2 faults")]
     [InlineData("An outbox", "--runs 1", "writes 8 records to orders")]
     [InlineData("Batches", "--runs 1", "each item counts: value.orders[] of archive")]

@@ -1,0 +1,100 @@
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Testbed.Tests.Shared;
+using Xunit;
+
+namespace Testbed.Tests.Testing;
+
+/// <summary>Each block of code in a page is a piece of a source file, or is C# that compiles.</summary>
+public sealed class CodeExampleTests
+{
+    private const string ImplicitUsings = """
+        global using System;
+        global using System.Collections.Generic;
+        global using System.IO;
+        global using System.Linq;
+        global using System.Net.Http;
+        global using System.Threading;
+        global using System.Threading.Tasks;
+        global using ApiKey = Testbed.Wire.ApiKey;    // from the package Testbed.Testing
+        """;
+
+    private static readonly Dictionary<string, string> LanguageOfExtension = new()
+    {
+        [".cs"] = "csharp",
+        [".py"] = "python",
+        [".java"] = "java",
+        [".js"] = "js",
+        [".mjs"] = "js",
+        [".ts"] = "ts",
+    };
+
+    private static readonly string[] OtherLanguages =
+        ["", "text", "sh", "powershell", "json", "yaml", "xml", "toml", "ini", "properties"];
+
+    private static readonly ILookup<string, string> Sources = ManualBlock.Files
+        .Where(static path => LanguageOfExtension.ContainsKey(Path.GetExtension(path)))
+        .ToLookup(
+            static path => LanguageOfExtension[Path.GetExtension(path)],
+            static path => Unindented(ManualBlock.Read(path)));
+
+    /// <summary>The surroundings of an example: a new project that refers to the billing worker.</summary>
+    private static readonly Compilation Project = SourceCompiler.Of(
+        "Example",
+        [
+            SourceCompiler.Tree(ImplicitUsings),
+            SourceCompiler.Tree(ManualBlock.Read("tests/Examples/Billing/BillingWorker.cs")),
+            SourceCompiler.Tree(ManualBlock.Read("tests/Examples/Billing/IInvoiceStore.cs")),
+        ]);
+
+    [Fact]
+    public void Each_example_compiles_or_is_a_piece_of_a_source_file()
+    {
+        var blocks = ManualBlock.Pages.SelectMany(ManualBlock.Of).ToList();
+
+        var mistakes =
+            blocks.SelectMany(MistakesOf, static (block, text) => $"{block.Page}: {text}").ToList();
+
+        Assert.Contains(blocks, static block => block is { Language: "csharp", Context: not "" });
+        Assert.True(
+            mistakes.Count == 0,
+            $"{string.Join('\n', mistakes)}\nSee \"Examples in the manual\" in docs/testing.md.");
+    }
+
+    [Theory]
+    [InlineData("csharp", "orders.Add(1);", "List<int> orders = [];", true)]
+    [InlineData("csharp", "orders.Push(1);", "List<int> orders = [];", false)]
+    [InlineData("csharp", "MarkAsDone(record);", "", true)]
+    [InlineData("csharp", "MarkAsDone(record);\nconsumer.Close();", "", false)]
+    [InlineData("python", "MarkAsDone(record);", "", false)]
+    [InlineData("cs", "MarkAsDone(record);", "", false)]
+    public void Only_a_backed_block_passes(string language, string text, string context, bool passes) =>
+        Assert.Equal(passes, !MistakesOf(new ManualBlock("", language, text, context)).Any());
+
+    private static IEnumerable<string> MistakesOf(ManualBlock block)
+    {
+        var text = Unindented(block.Text);
+        if (OtherLanguages.Contains(block.Language) || Sources[block.Language].Any(it => it.Contains(text)))
+        {
+            return [];
+        }
+        return block.Language == "csharp"
+            ? CompilerErrorsOf(SourceCompiler.Tree($"{block.Context}\n#line 1\n{block.Text}"))
+            : [$"no source file in '{block.Language}' has the block that begins with {text.Split('\n')[1]}"];
+    }
+
+    private static IEnumerable<string> CompilerErrorsOf(SyntaxTree example)
+    {
+        var isProgram = example.GetRoot().ChildNodes().OfType<GlobalStatementSyntax>().Any();
+        var kind = isProgram ? OutputKind.ConsoleApplication : OutputKind.DynamicallyLinkedLibrary;
+        return Project.WithOptions(Project.Options.WithOutputKind(kind)).AddSyntaxTrees(example)
+            .GetDiagnostics().Where(static it => it.Severity == DiagnosticSeverity.Error)
+            .Select(static it => $"{it}");
+    }
+
+    private static string Unindented(string text) =>
+        $"\n{string.Join('\n', text.Trim().Split('\n').Select(static line => line.Trim()))}\n";
+}
