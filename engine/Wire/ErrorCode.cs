@@ -2,7 +2,7 @@ namespace Testbed.Wire;
 
 /// <summary>
 /// Kafka's protocol error codes (int16). The names are Kafka's in Pascal case; the values are those of Apache
-/// Kafka 4.3 (org.apache.kafka.common.protocol.Errors).
+/// Kafka 4.4 (org.apache.kafka.common.protocol.Errors).
 /// </summary>
 public enum ErrorCode : short
 {
@@ -141,4 +141,7 @@ public enum ErrorCode : short
     StreamsInvalidTopologyEpoch = 131,
     StreamsTopologyFenced = 132,
     ShareSessionLimitReached = 133,
+    GroupDeletionFailed = 134,
+    StreamsTopologyDescriptionUpdateFailed = 135,
+    ControllerIdNotRegistered = 136,
 }

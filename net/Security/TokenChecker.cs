@@ -19,6 +19,7 @@ internal sealed class TokenChecker : IDisposable
     private readonly Refreshed<SigningKeys>? _keys;    // null if unsigned tokens are accepted
     private readonly string? _issuer;
     private readonly string[] _audiences;
+    private readonly bool _allowsAnyAudience;
     private readonly string[] _scopes;
     private readonly string _subjectClaim;
     private readonly string _scopeClaim;
@@ -32,6 +33,8 @@ internal sealed class TokenChecker : IDisposable
         var options = new SecuritySource(name => jaas?.Option(name));
         _issuer = settings["sasl.oauthbearer.expected.issuer"];
         _audiences = settings.List("sasl.oauthbearer.expected.audience");
+        _allowsAnyAudience =
+            bool.TryParse(settings["sasl.oauthbearer.allow.unverified.audience"], out var allows) && allows;
         _scopes = Words(options["unsecuredValidatorRequiredScope"]);
         _scopeClaim = options["unsecuredValidatorScopeClaimName"] ?? "scope";
         _subjectClaim = options["unsecuredValidatorPrincipalClaimName"]
@@ -117,7 +120,7 @@ internal sealed class TokenChecker : IDisposable
 
     /// <summary>As in Kafka, a signed token for some audience needs that audience to be expected.</summary>
     private string? AddressProblem(BearerToken token) =>
-        (_audiences.Length > 0 || (_keys is not null && token.Texts("aud").Length > 0))
+        (_audiences.Length > 0 || (_keys is not null && !_allowsAnyAudience && token.Texts("aud").Length > 0))
             && !token.Texts("aud").Intersect(_audiences).Any()
             ? "the token's audience is not in sasl.oauthbearer.expected.audience"
         : _issuer is not null && BearerToken.Text(token.Claims["iss"]) != _issuer

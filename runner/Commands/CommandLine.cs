@@ -167,6 +167,7 @@ public static class CommandLine
             LogDirsCommand.Build(output),
             FeaturesCommand.Build(output),
             UnregisterCommand.Build(output),
+            UnregisterControllerCommand.Build(output),
             ClusterIdCommand.Build(output),
             new Command("perf", "Measures how fast a cluster writes and reads.")
             {

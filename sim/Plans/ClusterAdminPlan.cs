@@ -16,6 +16,10 @@ internal sealed record ClusterAdminPlan : OperatorPlan
     /// <summary>Whether it also throttles the replicas of its plan's topic, from the start.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ThrottlesTopic { get; init; }
+
+    /// <summary>Whether it also raises metadata.version to the levels of Kafka 4.4, and uses them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Upgrades { get; init; }
 }
 
 /// <summary>

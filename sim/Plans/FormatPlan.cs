@@ -25,7 +25,7 @@ public sealed record FormatPlan
         {
             yield return "format: voters must be distinct controllers of a cluster with several nodes.";
         }
-        var (lowest, highest) = (LowestVersion(plan), MetadataVersions.MetadataVersion);
+        var (lowest, highest) = (LowestVersion(plan), MetadataVersions.Highest);
         if (MetadataVersion < lowest || MetadataVersion > highest)
         {
             yield return $"format: metadataVersion must be {lowest}..{highest}.";

@@ -76,7 +76,7 @@ internal sealed class RealPlan
         Keeps(whole.Security is null, "security: the processes use plaintext");
         Keeps(whole is { IsStrict: false, Knobs: null }, "isStrict and knobs: need the simulator");
         Keeps(whole.EventsMax is null, "eventsMax: needs the simulator");
-        Keeps(whole.Format?.MetadataVersion is null, "format.metadataVersion: the newest is used");
+        Keeps(whole.Format?.MetadataVersion is null, "format.metadataVersion: the default is used");
         Keeps(whole.Topics.All(static it => it.FirstOffset == 0), "firstOffset: topics start at 0");
         Keeps(
             whole is { Order: null, PostDelayTicksMax: 0 } && whole.Network == usual.Network

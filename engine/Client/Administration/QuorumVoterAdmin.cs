@@ -40,4 +40,14 @@ public sealed class QuorumVoterAdmin(ClusterClient cluster)
             ? AdminResult<QuorumReplica>.Of([(response.ErrorCode, response.ErrorMessage)], voter)
             : AdminResult<QuorumReplica>.NoResponse(outcome);
     }
+
+    /// <summary>Removes a controller's registration (KIP-1312).</summary>
+    internal async EngineTask<AdminResult<string>> Unregister(NodeId controller, long timeoutMs)
+    {
+        var outcome = await cluster.SendToController<UnregisterControllerResponse>(
+            new UnregisterControllerRequest { ControllerId = controller.Value }, new(timeoutMs));
+        return outcome.TryResponse(out var response)
+            ? AdminResult<string>.Of([(response.ErrorCode, response.ErrorMessage)], $"{controller}")
+            : AdminResult<string>.NoResponse(outcome);
+    }
 }

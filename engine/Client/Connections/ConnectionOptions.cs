@@ -18,7 +18,7 @@ public sealed record ConnectionOptions
     /// </summary>
     public string SoftwareName { get; init; } = "testbed";
 
-    public string SoftwareVersion { get; init; } = "0.1";
+    public string SoftwareVersion { get; init; } = "0.2";
 
     /// <summary>TLS and SASL. The default is PLAINTEXT.</summary>
     public ConnectionSecurity Security { get; init; } = ConnectionSecurity.Plaintext;

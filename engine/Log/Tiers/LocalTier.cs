@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 
 namespace Testbed.Log;
@@ -18,6 +19,28 @@ internal sealed class LocalTier(IShard shard, PartitionLog log)
         var segment = log.Store.SegmentOf(offset);
         segment?.UpdateModified(shard.WallMs);
         return segment is not null && !log.Store.IsActive(segment) ? segment : null;
+    }
+
+    /// <summary>
+    /// Returns the end of the closed segment at the offset if its upload is due, and otherwise the offset.
+    /// An unreadable segment is due, so that its upload reports the damage.
+    /// </summary>
+    public async EngineTask<Offset> DueEnd(Offset from, UploadLag lag)
+    {
+        if (!log.IsUsable || ClosedAt(from) is not { } segment)
+        {
+            return from;
+        }
+        var isDated = await _times.Load(segment) == IoStatus.Ok;
+        var datedMs = segment.MaxTimestampMs >= 0 ? segment.MaxTimestampMs.Value : segment.ModifiedMs;
+        var laterBytes = log.Store.Segments.Where(it => it.BaseOffset > segment.BaseOffset)
+            .Sum(static it => (long)it.SizeBytes);
+        if (isDated && segment.SizeBytes > 0 && !lag.IsOver(shard.WallMs - datedMs, laterBytes))
+        {
+            shard.Trace.Mark("tier-upload-delayed");
+            return from;
+        }
+        return segment.EndOffset;
     }
 
     /// <summary>

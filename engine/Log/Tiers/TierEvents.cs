@@ -110,3 +110,15 @@ internal readonly record struct StoreNoticeGiven(string Store, string Notice) : 
         fields.Add("notice", Notice);
     }
 }
+
+/// <summary>Trace event: a leader begins to upload the local segment with this base offset.</summary>
+internal readonly record struct UploadBegan(TopicPartition Partition, Offset Base) : ITraceEvent
+{
+    public string Name => "upload-began";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("partition", Partition.ToString());
+        fields.Add("base", Base.Value);
+    }
+}

@@ -18,11 +18,12 @@ internal sealed class ApiRow<TRequest> : IApiRow
     private Func<ControllerParts, IRequestHandler>? _onController;
     private Action<ControllerParts>? _addRules;
     private Func<NodeContext, bool>? _isAdvertised;
+    private short _firstLevel;
     private bool _needsAuthorizer;
 
     public ApiKey Api => TRequest.Api;
 
-    public ApiEntry Entry { get; private set; } = ApiCatalogue.Of(TRequest.Api);
+    public ApiEntry Entry => ApiCatalogue.Of(TRequest.Api);
 
     public ApiListeners Listeners => (_onBroker is null ? ApiListeners.None : ApiListeners.Broker)
         | (_onController is null ? ApiListeners.None : ApiListeners.Controller);
@@ -125,10 +126,10 @@ internal sealed class ApiRow<TRequest> : IApiRow
         return this;
     }
 
-    /// <summary>Nodes neither advertise nor accept the newest version of the schema.</summary>
-    public ApiRow<TRequest> WithoutNewestVersion()
+    /// <summary>Below this metadata.version, ApiVersions omits the API, which other nodes may lack.</summary>
+    public ApiRow<TRequest> AdvertisedFrom(short level)
     {
-        Entry = Entry with { IsNewestUnstable = true };
+        _firstLevel = level;
         return this;
     }
 
@@ -147,7 +148,7 @@ internal sealed class ApiRow<TRequest> : IApiRow
             return;
         }
         Invariant.Assert(handler.Api == Api);
-        served.Add(IsDisabled(node) ? new ImmediateHandler<TRequest>(Disabled) : handler, Entry);
+        served.Add(IsDisabled(node) ? new ImmediateHandler<TRequest>(Disabled) : handler, _firstLevel);
         if (_isAdvertised?.Invoke(node) == false)
         {
             served.Hide(Api);

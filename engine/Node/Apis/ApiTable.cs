@@ -28,6 +28,8 @@ internal static class ApiTable
     private const string NoLogin =
         "this listener does not support SASL, or the login has ended; check security.protocol";
 
+    private const string NoDescriptions = "the broker stores no topology descriptions, and asks for none";
+
     public static IApiRow[] Rows =>
     [
         .. OfRecords, .. OfLookups, .. OfGroups, .. OfTransactions, .. OfTopics, .. OfReplicas,
@@ -102,15 +104,18 @@ internal static class ApiTable
         Row<AllocateProducerIdsRequest>().Decided(ProducerIdBlocks.Respond),
     ];
 
-    // Version 1 of these APIs is for parts of KIP-1071 that Kafka 4.3 and Testbed lack.
     private static IApiRow[] OfStreamsGroups =>
     [
         Row<StreamsGroupHeartbeatRequest>()
-            .OnBroker(it => new StreamsGroupHeartbeatHandler(it.Admin, it.Groups))
-            .WithoutNewestVersion(),
+            .OnBroker(it => new StreamsGroupHeartbeatHandler(it.Admin, it.Groups)),
         Row<StreamsGroupDescribeRequest>()
-            .OnBroker(it => new StreamsGroupDescribeHandler(it.Node, it.Groups))
-            .WithoutNewestVersion(),
+            .OnBroker(it => new StreamsGroupDescribeHandler(it.Node, it.Groups)),
+
+        // Kafka responds in the same way unless it has a plugin for these descriptions (KIP-1331).
+        Row<StreamsGroupTopologyDescriptionUpdateRequest>()
+            .OnBroker(_ => new ImmediateHandler<StreamsGroupTopologyDescriptionUpdateRequest>(
+                request => ErrorResponses.To(request, 0, ErrorCode.UnsupportedVersion, NoDescriptions)))
+            .AdvertisedFrom(MetadataVersions.FirstOfKafka44),
     ];
 
     private static IApiRow[] OfShares =>
@@ -249,6 +254,11 @@ internal static class ApiTable
             .Forwarded()
             .Decided(isBounded: false, rule: (_, draft, request) =>
                 BrokerRemoval.Respond(draft, draft.Sessions, request)),
+        Row<UnregisterControllerRequest>()
+            .Forwarded(ownResponse: (node, _, _) => ControllerRemoval.RefusalOfLevel(node.Image))
+            .Decided(isBounded: false, rule: (it, draft, request) =>
+                ControllerRemoval.Respond(draft, request, it.Node.Settings.NodeId))
+            .AdvertisedFrom(MetadataVersions.WithControllerRemoval),
     ];
 
     private static IApiRow[] OfQuorum =>

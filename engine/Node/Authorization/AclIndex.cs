@@ -17,12 +17,20 @@ internal sealed class AclIndex
     private readonly Dictionary<(AclResource, AclPattern, string), List<Acl>> _byResource = [];
     private readonly SortedSet<int> _prefixLengths = [];
     private readonly List<Acl> _allowingTopics = [];
+    private readonly Dictionary<string, AddressRange> _ranges = [];    // by the hosts of ACLs
 
-    public AclIndex(IEnumerable<AccessControlEntryRecord> records)
+    public AclIndex(IEnumerable<AccessControlEntryRecord> records, bool grantsRanges = false)
     {
+        GrantsRanges = grantsRanges;
         foreach (var record in records)
         {
-            var acl = Read(record) with { Host = IpSyntax.Canonical(record.Host) };
+            var range = AddressRange.TryParse(record.Host);
+            var acl =
+                Read(record) with { Host = range is null ? IpSyntax.Canonical(record.Host) : record.Host };
+            if (range is not null)
+            {
+                _ranges[acl.Host] = range;
+            }
             _byResource.TryAdd((acl.Resource, acl.Pattern, acl.Name), []);
             _byResource[(acl.Resource, acl.Pattern, acl.Name)].Add(acl);
             if (acl.Pattern == AclPattern.Prefixed)
@@ -33,9 +41,9 @@ internal sealed class AclIndex
             {
                 _allowingTopics.Add(acl);
             }
-            if (DeniesNoHost(acl))
+            if (DeniesNoHost(acl) || (range is not null && !grantsRanges))
             {
-                FutileDenials.Add(acl);
+                Doubtful.Add(acl);
             }
         }
     }
@@ -50,11 +58,21 @@ internal sealed class AclIndex
         Denied,
     }
 
-    /// <summary>The ACLs that deny no host. Kafka and earlier releases have accepted them.</summary>
-    public List<Acl> FutileDenials { get; } = [];
+    /// <summary>
+    /// Whether metadata.version has address ranges. Below that level, a stored range can only deny.
+    /// </summary>
+    public bool GrantsRanges { get; }
+
+    /// <summary>
+    /// The ACLs that deny no host, or have a range too early. Kafka and earlier releases have accepted them.
+    /// </summary>
+    public List<Acl> Doubtful { get; } = [];
+
+    public static bool HasRange(Acl acl) => AddressRange.TryParse(acl.Host) is not null;
 
     public static bool DeniesNoHost(Acl acl) =>
-        acl is { Permission: AclPermission.Deny, Host: not Acl.Wildcard } && !IpSyntax.CanBePeer(acl.Host);
+        acl is { Permission: AclPermission.Deny, Host: not Acl.Wildcard }
+        && !IpSyntax.CanBePeer(acl.Host) && !HasRange(acl);
 
     public static Acl Read(AccessControlEntryRecord acl) =>
         new((AclResource)acl.ResourceType, acl.ResourceName, acl.Principal, (AclOperation)acl.Operation)
@@ -66,7 +84,7 @@ internal sealed class AclIndex
 
     public Finding Find(Requester who, AclOperation operation, AclResource type, string name)
     {
-        var found = Finding.NoAcl;
+        var (found, address) = (Finding.NoAcl, AddressOf(who));
         Examine(AclPattern.Literal, name);
         Examine(AclPattern.Literal, Acl.Wildcard);
         foreach (var length in _prefixLengths)
@@ -82,7 +100,7 @@ internal sealed class AclIndex
         {
             foreach (var acl in _byResource.GetValueOrDefault((type, pattern, key)) ?? [])
             {
-                var finding = !Applies(acl, who, operation) ? Finding.NotAllowed
+                var finding = !Applies(acl, who, address, operation) ? Finding.NotAllowed
                     : acl.Permission == AclPermission.Allow ? Finding.Allowed
                     : Finding.Denied;
                 found = (Finding)Math.Max((int)found, (int)finding);
@@ -94,13 +112,19 @@ internal sealed class AclIndex
     public bool AllowsAnyTopic(Requester who, AclOperation operation) => _allowingTopics.Exists(acl =>
     {
         var example = acl.Pattern == AclPattern.Prefixed ? acl.Name + '?' : acl.Name;
-        return Applies(acl, who, operation) && Find(who, operation, acl.Resource, example) == Finding.Allowed;
+        return Applies(acl, who, AddressOf(who), operation)
+            && Find(who, operation, acl.Resource, example) == Finding.Allowed;
     });
 
+    private byte[] AddressOf(Requester who) => _ranges.Count == 0 ? [] : IpSyntax.BytesOf(who.Host);
+
+    private bool IsInRange(Acl acl, byte[] address) => (GrantsRanges || acl.Permission == AclPermission.Deny)
+        && _ranges.TryGetValue(acl.Host, out var range) && range.Contains(address);
+
     /// <summary>A permission to use a resource implies describing it. A denial implies nothing.</summary>
-    private static bool Applies(Acl acl, Requester who, AclOperation operation) =>
+    private bool Applies(Acl acl, Requester who, byte[] address, AclOperation operation) =>
         (acl.Principal == who.Principal || acl.Principal == AllUsers)
-        && (acl.Host == Acl.Wildcard || acl.Host == who.Host)
+        && (acl.Host == Acl.Wildcard || acl.Host == who.Host || IsInRange(acl, address))
         && (acl.Operation == operation || acl.Operation == AclOperation.All
             || (acl.Permission == AclPermission.Allow && operation == acl.Operation switch
             {

@@ -26,18 +26,25 @@ public sealed class Authorizer(
     private object? _indexed;    // the ACLs from which the index was built
     private AclIndex? _index;
 
+    /// <inheritdoc cref="AclIndex.GrantsRanges"/>
+    internal Func<bool> GrantsRanges { get; init; } = static () => false;
+
     /// <summary>An object that is replaced whenever the ACLs change; null until they are known.</summary>
     internal AclIndex? Index
     {
         get
         {
+            if (_index is { GrantsRanges: false, Doubtful.Count: > 0 } && GrantsRanges())
+            {
+                _indexed = null;
+            }
             if (acls() is { } current && !ReferenceEquals(current, _indexed))
             {
-                var reported = _index?.FutileDenials ?? [];
-                (_indexed, _index) = (current, new AclIndex(current.Values));
-                foreach (var acl in _index.FutileDenials.Except(reported))
+                var reported = _index?.Doubtful ?? [];
+                (_indexed, _index) = (current, new AclIndex(current.Values, GrantsRanges()));
+                foreach (var acl in _index.Doubtful.Except(reported))
                 {
-                    trace.Emit(new DenialWithoutEffect(acl));
+                    trace.Emit(new DoubtfulAclFound(acl));
                 }
             }
             return _index;
@@ -83,10 +90,20 @@ public readonly record struct AccessDenied(
     }
 }
 
-/// <summary>Trace event: a stored ACL denies a host that no client can have.</summary>
-internal readonly record struct DenialWithoutEffect(Acl Acl) : ITraceEvent
+/// <summary>Trace event: a stored ACL is one of <see cref="AclIndex.Doubtful"/>.</summary>
+internal readonly record struct DoubtfulAclFound(Acl Acl) : ITraceEvent
 {
-    public string Name => "denial-without-effect";
+    public string Name => AclIndex.HasRange(Acl) ? "early-address-range" : "denial-without-effect";
+
+    public string Warning => $"an ACL of {Acl.Principal} on {Acl.Resource} '{Acl.Name}' " + Acl switch
+    {
+        _ when !AclIndex.HasRange(Acl) => $"denies nothing, because no client has the address '{Acl.Host}'. "
+            + "Replace it with ACLs for IP addresses or ranges.",
+        { Permission: AclPermission.Deny } => $"denies the range {Acl.Host}, which Kafka 4.3 and earlier "
+            + "releases of Testbed ignore. Remove it if that is not wanted.",
+        _ => $"allows nothing to the range {Acl.Host}, because metadata.version is below 4.4-IV1. Remove it, "
+            + "raise the level, and add it again.",
+    };
 
     public void Describe(ITraceFields fields)
     {

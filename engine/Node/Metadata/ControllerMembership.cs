@@ -23,9 +23,17 @@ public sealed class ControllerMembership(
     Voter own,
     MetadataQuorum quorum,
     ClusterMetadata metadata,
-    ControllerLink controller)
+    ControllerLink controller) : IMetadataWatcher
 {
     private const long RetryMs = 500;
+
+    private IShard? _shard;
+    private bool _isReturning;
+
+    private bool IsUnregisteredVoter => metadata.Problem is null
+        && MetadataVersions.LevelOf(metadata.Image) >= MetadataVersions.WithControllerRemoval
+        && !metadata.Image.HasController(self.Id.Value)
+        && quorum.Voters.Find(self.Id) is not null;
 
     /// <summary>
     /// Completes when the controller is registered or the metadata log fails. Waits until the voter set lists
@@ -40,6 +48,35 @@ public sealed class ControllerMembership(
             await metadata.Until(() =>
                 HasMoved() || MetadataVersions.LevelOf(metadata.Image) >= MetadataVersions.WithControllers);
         }
+        _shard = shard;
+        metadata.Watch(this);
+        ReturnIfUnregistered();
+    }
+
+    void IMetadataWatcher.OnChanged(IReadOnlyCollection<Uuid> topics) => ReturnIfUnregistered();
+
+    private void ReturnIfUnregistered()
+    {
+        if (!_isReturning && IsUnregisteredVoter)
+        {
+            _ = Return(_shard!);
+        }
+    }
+
+    /// <summary>
+    /// A running voter registers again after UnregisterController (KIP-1312). It waits first, because its
+    /// last registration may not have reached its own metadata yet.
+    /// </summary>
+    private async EngineTask Return(IShard shard)
+    {
+        _isReturning = true;
+        await shard.Delay(RetryMs);
+        while (IsUnregisteredVoter)
+        {
+            await Tell();
+            await shard.Delay(RetryMs);
+        }
+        _isReturning = false;
     }
 
     /// <summary>Sends the next required request. Returns true once the registration has succeeded.</summary>

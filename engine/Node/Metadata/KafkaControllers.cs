@@ -1,6 +1,7 @@
 using System;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Controller;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -17,11 +18,21 @@ internal static class KafkaControllers
     private const short LastLevelBeforeKafkaHadIt = 30;
 
     /// <summary>
-    /// Released nodes do not name their product. Each has version 5 of ApiVersions, which Kafka got only
-    /// after 4.3.
+    /// Nodes do not name their product. Each release has version 5 of ApiVersions, which Kafka got in 4.4.
+    /// Unlike that Kafka, Testbed still has version 0 of CreateTopics (KIP-896).
     /// </summary>
     public static bool IsKafka(BrokerVersions node) => node.MetadataVersionMax > LastLevelBeforeKafkaHadIt
-        || !node.TryPick(ApiKey.ApiVersions, short.MaxValue, out var version) || version < TestbedApiVersions;
+        ? !node.TryPick(ApiKey.CreateTopics, highest: 0, out _)
+        : !node.TryPick(ApiKey.ApiVersions, short.MaxValue, out var version) || version < TestbedApiVersions;
+
+    /// <summary>
+    /// Returns the highest metadata.version to advertise to the sender. Releases 0351b16 and ed6330b take a
+    /// node with the levels of 4.4 for Kafka. They would then forward hosts in a form that no ACL matches.
+    /// </summary>
+    public static short HighestLevelFor(ApiVersionsRequest sender, MetadataImage image) =>
+        sender is { ClientSoftwareName: "testbed", ClientSoftwareVersion: "0.1" }
+            ? short.Max(LastLevelBeforeKafkaHadIt, MetadataVersions.LevelOf(image))
+            : MetadataVersions.Highest;
 
     /// <summary>Returns null without a response, or if the node is not the active controller.</summary>
     public static EngineTask<IResponse?> Ask(

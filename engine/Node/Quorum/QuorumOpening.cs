@@ -77,7 +77,7 @@ public sealed class QuorumOpening
         {
             return (null, refusal);
         }
-        if (await ReadFounding() is not { } founding)
+        if (await ReadFounding(newest == default ? snapshot : null) is not { } founding)
         {
             return (null, "bootstrap.checkpoint cannot be read; put back a copy from another controller");
         }
@@ -117,11 +117,13 @@ public sealed class QuorumOpening
     }
 
     /// <summary>
-    /// Reads bootstrap.checkpoint. Returns no records if it is missing, null if it is corrupt.
+    /// Reads bootstrap.checkpoint. Returns no records if it is missing, null if it is corrupt. Kafka 4.4
+    /// formats a controller without that file, and puts the records into the snapshot at offset 0 (KIP-1170).
     /// </summary>
-    private async EngineTask<IReadOnlyList<IMetadataRecord>?> ReadFounding() =>
-        await _snapshots.ReadBootstrap() is { } bytes
-            ? MetadataSnapshot.TryRead(default, bytes)?.Records : [];
+    private async EngineTask<IReadOnlyList<IMetadataRecord>?> ReadFounding(MetadataSnapshot? first) =>
+        first is { Records.Count: > 0 } ? first.Records
+        : await _snapshots.ReadBootstrap() is { } bytes ? MetadataSnapshot.TryRead(default, bytes)?.Records
+        : [];
 
     private async EngineTask<MetadataSnapshot?> Read(SnapshotId id)
     {

@@ -14,21 +14,27 @@ public sealed class ServedApis
 
     private readonly IRequestHandler?[] _handlers = new IRequestHandler?[128];
     private readonly ApiEntry[] _versions = new ApiEntry[128];
+    private readonly short[] _firstLevels = new short[128];
     private readonly List<ApiEntry> _entries = [];
 
     /// <summary>The served APIs, in ascending key order.</summary>
     public IReadOnlyList<ApiEntry> Entries => _entries;
 
     /// <summary>Registers a handler, or replaces the API's handler.</summary>
-    public void Add(IRequestHandler handler) => Add(handler, ApiCatalogue.Of(handler.Api));
+    public void Add(IRequestHandler handler) => Add(handler, firstLevel: 0);
 
-    internal void Add(IRequestHandler handler, ApiEntry versions)
+    /// <summary>Registers a handler whose API is advertised from a metadata.version on.</summary>
+    internal void Add(IRequestHandler handler, short firstLevel)
     {
-        var key = handler.Api;
+        var (key, versions) = (handler.Api, ApiCatalogue.Of(handler.Api));
+        _firstLevels[(int)key] = firstLevel;
         Hide(key);
         (_handlers[(int)key], _versions[(int)key]) = (handler, versions);
         _entries.Insert(_entries.FindLastIndex(entry => entry.Key < key) + 1, versions);
     }
+
+    internal List<ApiEntry> AdvertisedAt(short metadataVersion) =>
+        _entries.FindAll(entry => _firstLevels[(int)entry.Key] <= metadataVersion);
 
     /// <summary>Keeps serving an API, but leaves it out of <see cref="Entries"/>.</summary>
     internal void Hide(ApiKey key) => _entries.RemoveAll(entry => entry.Key == key);

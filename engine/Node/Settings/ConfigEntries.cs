@@ -100,7 +100,10 @@ public static class ConfigEntries
             definition.Type,
             isReadOnly,
             isSensitive,
-            isSensitive ? synonyms.ConvertAll(static synonym => synonym with { Value = null }) : synonyms);
+            isSensitive ? synonyms.ConvertAll(static synonym => synonym with { Value = null }) : synonyms)
+        {
+            IsDefaultOfKafka44 = definition.IsOfKafka44 && inForce.Source == ConfigSource.DefaultConfig,
+        };
     }
 }
 
@@ -112,7 +115,11 @@ public sealed record ConfigEntry(
     SettingType Type,
     bool IsReadOnly,
     bool IsSensitive,
-    IReadOnlyList<ConfigSynonym> Synonyms);
+    IReadOnlyList<ConfigSynonym> Synonyms)
+{
+    /// <inheritdoc cref="SettingDraft{T}.SinceKafka44"/>
+    internal bool IsDefaultOfKafka44 { get; init; }
+}
 
 /// <summary>A setting's value at one source. Synonyms are listed in order of precedence.</summary>
 public sealed record ConfigSynonym(string Name, string? Value, ConfigSource Source);

@@ -34,8 +34,9 @@ internal static class LostEffects
             "the node cannot exchange an assertion for the token of its own logins",
         "sasl.oauthbearer.jwt.retriever.class" or "sasl.login.class" or "sasl.client.callback.handler.class"
             when IsForeign(value) => OwnLogins,
-        "group.consumer.assignors" or "group.share.assignors" when value.Split(',').Any(IsForeign) =>
-            "only the built-in assignors assign partitions",
+        "group.consumer.assignors" or "group.share.assignors" or "group.streams.assignors"
+            when value.Split(',').Any(IsForeign) => "only the built-in assignors assign partitions",
+        "group.streams.topology.description.plugin.class" => "no topology descriptions are stored",
         _ => null,
     };
 

@@ -144,6 +144,29 @@ internal sealed class SecurityReader(
             warnings.Add($"listener {listener.Name} accepts unsigned tokens, so every client can log in as "
                 + $"any user; outside development, set {ListenerSecurity.KeySet}");
         }
+        else if (mechanism == BearerName && !listener.AcceptsUnsignedTokens)
+        {
+            CheckExpected(listener, "audience");
+            CheckExpected(listener, "issuer");
+        }
+    }
+
+    /// <summary>
+    /// Kafka 4.4 does not start without both claims. Here that needs an explicit false, so that the files of
+    /// earlier releases keep working.
+    /// </summary>
+    private void CheckExpected(ListenerSecurity listener, string claim)
+    {
+        var (expected, waiver) =
+            ($"sasl.oauthbearer.expected.{claim}", $"sasl.oauthbearer.allow.unverified.{claim}");
+        if (string.IsNullOrEmpty(listener.Text(BearerName, expected))
+            && !(bool.TryParse(listener.Text(BearerName, waiver), out var isWaived) && isWaived))
+        {
+            string[] names = [waiver, listener.Own(waiver), listener.Own(BearerName, waiver)];
+            (names.Any(values.Given.ContainsKey) ? errors : warnings)
+                .Add($"listener {listener.Name} expects no {claim} in tokens; set {expected}, "
+                    + $"or {waiver}=true");
+        }
     }
 
     /// <summary>Plugins for OAuth take their rules for tokens from options, so those are errors.</summary>

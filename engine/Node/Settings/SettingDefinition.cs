@@ -20,6 +20,9 @@ public sealed record SettingDefinition(
 
     internal bool IsPerListener { get; init; }
 
+    /// <inheritdoc cref="SettingDraft{T}.SinceKafka44"/>
+    internal bool IsOfKafka44 { get; init; }
+
     /// <summary>The node's settings that supply the default, in order of precedence.</summary>
     internal IReadOnlyList<SettingSynonym> Synonyms { get; init; } = [];
 

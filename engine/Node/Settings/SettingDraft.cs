@@ -21,6 +21,12 @@ internal sealed class SettingDraft<T>(
     /// <summary>The setting may also have the prefix listener.name.NAME.</summary>
     public SettingDraft<T> PerListener() => With(definition with { IsPerListener = true });
 
+    /// <summary>
+    /// Below the metadata versions of Kafka 4.4, the setting is described only where it is set. A tool that
+    /// copies all configs would otherwise send it to nodes that do not know it.
+    /// </summary>
+    public SettingDraft<T> SinceKafka44() => With(definition with { IsOfKafka44 = true });
+
     /// <summary>A node's setting, times the factor, is the default. Earlier calls take precedence.</summary>
     public SettingDraft<T> Inherits(string nodeSetting, long factor = 1) =>
         With(definition with { Synonyms = [.. definition.Synonyms, new(nodeSetting, factor)] });

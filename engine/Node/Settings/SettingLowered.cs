@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Settings;
 
-/// <summary>Trace event: the node has too little memory for a setting, and uses a lower value.</summary>
+/// <summary>Trace event: the memory or another setting makes the node use a lower value.</summary>
 internal readonly record struct SettingLowered(string Setting, long Value, string Reason) : ITraceEvent
 {
     public string Name => "setting-lowered";

@@ -16,6 +16,7 @@ internal sealed class TierUpkeep(TierContext context, TierLeader leader)
     private const long TurnMaxBytes = 1024 * 1024 * 1024;
 
     private readonly IShard _shard = context.Shard;
+    private readonly UploadDelay _delay = new(context.Shard, leader.Partition);
     private int _uploadCount;
     private Instant _sweepAt;
     private (Offset Start, int AbandonedCount) _swept;
@@ -102,13 +103,15 @@ internal sealed class TierUpkeep(TierContext context, TierLeader leader)
         var local = new LocalTier(_shard, log);
         for (var i = 0; i < _shard.Knobs.TierUploadsPerTurn && sizeBytes < TurnMaxBytes; i++)
         {
+            var dueEnd = LacksRoom ? null : await _delay.DueEnd(Offset.Max(next, leader.Wanted!.End));
             var from = Offset.Max(Offset.Max(next, leader.Wanted!.End), log.StartOffset);
-            if (!leader.IsCurrent || !log.IsUsable
+            if (!leader.IsCurrent || !log.IsUsable || from >= dueEnd
                 || local.ClosedAt(from) is not { } segment || segment.EndOffset > Partition.LastStableOffset)
             {
                 Problem = null;
                 return false;
             }
+            _shard.Trace.EmitIfListening(new UploadBegan(Partition.Name, segment.BaseOffset));
             var id = leader.Stamp with { Number = ++_uploadCount };
             var upload = new SegmentUpload(leader.Own, log, id, () => leader.IsCurrent);
             var isDone = await upload.Run(from, segment.EndOffset, segment.ModifiedMs);

@@ -27,10 +27,10 @@ internal sealed class AclFlags
     [
         new(AclPermission.Allow,
             Many("--allow-principal", "principal", "A principal to allow: User:alice, or User:* for all."),
-            Many("--allow-host", "ip", "An address from which they are allowed. Default: all.")),
+            Many("--allow-host", "ip", "An address or range from which they are allowed. Default: all.")),
         new(AclPermission.Deny,
             Many("--deny-principal", "principal", "A principal to deny. This overrides every permission."),
-            Many("--deny-host", "ip", "An address from which they are denied. Default: all.")),
+            Many("--deny-host", "ip", "An address or range from which they are denied. Default: all.")),
     ];
 
     private readonly Option<string?> _cluster = new("--cluster")

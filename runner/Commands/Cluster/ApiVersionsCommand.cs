@@ -8,20 +8,26 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed api-versions`: prints each broker's APIs, like kafka-broker-api-versions.sh.</summary>
+/// <summary>
+/// `testbed api-versions`: prints the APIs of each broker or controller, like kafka-cluster.sh.
+/// </summary>
 internal static class ApiVersionsCommand
 {
     public static Command Build(Output output)
     {
-        var client = new ClientFlags();
-        var command = new Command("api-versions", "Prints the API versions that each broker supports.");
+        var client = ClientFlags.OfClusterTool();
+        var command = new Command("api-versions", "Prints the API versions that each node supports.");
         client.AddTo(command);
         command.SetAction(async (parsed, cancel) =>
         {
             await using var session = await client.Open(parsed, cancel);
-            await session.FindBrokers(cancel);
+            if (!session.IsOfControllers)
+            {
+                await session.FindBrokers(cancel);
+            }
             var brokers = await new ReplicaQueries(session, cancel).Brokers();
-            var texts = await Task.WhenAll(brokers.Select(one => session.Run(it => Ask(it, one.Id), cancel)));
+            var texts =
+                await Task.WhenAll(brokers.Select(one => session.Run(it => Ask(it, one.Address), cancel)));
 
             // As in Kafka, a silent peer does not fail the command, which is a common health check.
             foreach (var (one, text) in brokers.Zip(texts))
@@ -29,16 +35,20 @@ internal static class ApiVersionsCommand
                 output.WriteLine(
                     $"{one.Address} (id: {one.Id} rack: {one.Rack ?? "null"} isFenced: false) -> {text}");
             }
-            parsed.Warn(await new MissingBrokers(session, cancel).Warning("they are left out"));
+            if (!session.IsOfControllers)
+            {
+                parsed.Warn(await new MissingBrokers(session, cancel).Warning("they are left out"));
+            }
         });
         return command;
     }
 
-    private static async EngineTask<string> Ask(ClusterClient client, NodeId broker)
+    private static async EngineTask<string> Ask(ClusterClient client, NetworkAddress node)
     {
         var request = new ApiVersionsRequest { ClientSoftwareName = "testbed", ClientSoftwareVersion = "1" };
-        var outcome = await client.Send<ApiVersionsResponse>(
-            broker, request, new RequestOptions(ClientSession.QueryTimeoutMs));
+        var connection = new BrokerConnection(client.Shard, node, client.Options.Connections);
+        var outcome = await connection.Send<ApiVersionsResponse>(request, new(ClientSession.QueryTimeoutMs));
+        connection.Close();
         if (!outcome.TryResponse(out var response))
         {
             return $"ERROR: {ClientErrors.Words(outcome.Reason)}";

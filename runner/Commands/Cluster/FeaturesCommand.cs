@@ -25,7 +25,7 @@ internal sealed class FeaturesCommand(Output output)
 
     private readonly Option<string?> _release = new("--release-version", "-r")
     {
-        Description = "A release of Kafka, such as 4.3, for the levels of all features.",
+        Description = "A release of Kafka, such as 4.4, for the levels of all features.",
         HelpName = "version",
     };
 
@@ -105,7 +105,7 @@ internal sealed class FeaturesCommand(Output output)
 
     private void PrintMapping(ParseResult parsed)
     {
-        var release = parsed.GetValue(_release) ?? KafkaReleases.Latest;
+        var release = parsed.GetValue(_release) ?? KafkaReleases.OfNewCluster;
         Print(parsed, KafkaReleases.LevelsOf(release), (feature, level) =>
             $"{feature}={level}{(feature == Features.MetadataVersion ? $" ({release})" : "")}");
     }

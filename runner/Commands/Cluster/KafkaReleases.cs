@@ -17,7 +17,7 @@ internal static class KafkaReleases
     [
         "3.3-IV3", "3.4-IV0", "3.5-IV0", "3.5-IV1", "3.5-IV2", "3.6-IV0", "3.6-IV1", "3.6-IV2", "3.7-IV0",
         "3.7-IV1", "3.7-IV2", "3.7-IV3", "3.7-IV4", "3.8-IV0", "3.9-IV0", "4.0-IV0", "4.0-IV1", "4.0-IV2",
-        "4.0-IV3", "4.1-IV0", "4.1-IV1", "4.2-IV0", "4.2-IV1", "4.3-IV0",
+        "4.0-IV3", "4.1-IV0", "4.1-IV1", "4.2-IV0", "4.2-IV1", "4.3-IV0", "4.4-IV0", "4.4-IV1", "4.4-IV2",
     ];
 
     private static readonly (string Feature, short Level, string Since)[] Defaults =
@@ -27,10 +27,11 @@ internal static class KafkaReleases
         (Features.GroupVersion, 1, "4.0-IV0"),
         (Features.EligibleLeaderReplicas, 1, "4.1-IV0"),
         ("share.version", 1, "4.2-IV0"),
+        ("share.version", 2, "4.4-IV0"),
         ("streams.version", 1, "4.2-IV1"),
     ];
 
-    public static string Latest => Names[^1];
+    public static string OfNewCluster => NameOf(Features.MetadataVersion, MetadataVersions.MetadataVersion);
 
     /// <summary>Reads a value of --feature.</summary>
     public static (string Feature, short Level) Parse(string text) =>
@@ -67,7 +68,7 @@ internal static class KafkaReleases
         var name = string.Join('.', release.Split('.').Take(2));
         var index = Array.FindLastIndex(Names, one => one == name || one.Split('-')[0] == name);
         return index >= 0 ? (short)(FirstLevel + index) : throw new CommandException(
-            $"'{release}' is not a release; give one from {Names[0]} to {Latest}, such as 4.0",
+            $"'{release}' is not a release; give one from {Names[0]} to {Names[^1]}, such as 4.0",
                 ExitCode.Usage);
     }
 
@@ -75,7 +76,8 @@ internal static class KafkaReleases
     public static IEnumerable<(string Feature, short Level)> LevelsOf(string release)
     {
         var level = LevelOf(release);
-        return Defaults.Select(one => (one.Feature, level >= LevelOf(one.Since) ? one.Level : (short)0))
+        return Defaults.GroupBy(static one => one.Feature)
+            .Select(all => (all.Key, all.LastOrDefault(one => level >= LevelOf(one.Since)).Level))
             .Prepend((Features.MetadataVersion, level));
     }
 }

@@ -40,6 +40,9 @@ internal sealed class QuorumVoterCommands(ClientFlags client, Output output)
         HelpName = "id",
     };
 
+    private readonly Option<bool> _unregister =
+        new("--unregister") { Description = "Then also removes the controller's registration." };
+
     public Command Add()
     {
         var command = new Command(
@@ -57,7 +60,7 @@ internal sealed class QuorumVoterCommands(ClientFlags client, Output output)
         _id.Required = true;
         var command = new Command("remove-controller", "Removes a controller from the voters.")
         {
-            _id, _directory, _dryRun, _json,
+            _id, _directory, _unregister, _dryRun, _json,
         };
         command.SetAction((parsed, cancel) => Run(parsed, isAdded: false, cancel));
         return command;
@@ -86,10 +89,16 @@ internal sealed class QuorumVoterCommands(ClientFlags client, Output output)
         {
             throw new CommandException($"voter {id} has directory id {replica.Directory}, not {directory}");
         }
+        var unregisters = !isAdded && parsed.GetValue(_unregister);
+        if (unregisters)
+        {
+            await UnregisterControllerCommand.ThrowIfUnsupported(session, cancel);
+        }
         if (parsed.GetValue(_dryRun))
         {
             await output.Error.WriteLineAsync(
-                $"DRY RUN: controller {id} would be {(isAdded ? $"added with {listener}" : "removed")}");
+                $"DRY RUN: controller {id} would be {(isAdded ? $"added with {listener}" : "removed")}"
+                    + (unregisters ? " and unregistered" : ""));
             return;
         }
         await session.Query(
@@ -97,13 +106,34 @@ internal sealed class QuorumVoterCommands(ClientFlags client, Output output)
                 ? it.Voters.Remove(replica, TimeoutMs)
                 : it.Voters.Add(replica, listener.Name, listener.Address, TimeoutMs),
             cancel);
+        if (unregisters)
+        {
+            await Unregister(target, id, cancel);
+        }
         if (parsed.GetValue(_json))
         {
             output.WriteJsonObject(json => json.WriteNumber(isAdded ? "added" : "removed", id.Value));
         }
         else
         {
-            output.WriteLine($"Controller {id} is {(isAdded ? "now" : "no longer")} a voter.");
+            var also = unregisters ? ", and no longer registered" : "";
+            output.WriteLine($"Controller {id} is {(isAdded ? "now" : "no longer")} a voter{also}.");
+        }
+    }
+
+    /// <summary>Looks for the active controller again, because the removed voter may have led.</summary>
+    private static async Task Unregister(ClusterTarget target, NodeId id, CancellationToken cancel)
+    {
+        try
+        {
+            await using var session = new ClientSession(await ControllerLookup.Resolve(target, cancel));
+            await session.Change(it => it.Voters.Unregister(id, TimeoutMs), cancel);
+        }
+        catch (CommandException error)
+        {
+            throw new CommandException(
+                $"controller {id} is no longer a voter, but unregistering it has failed: "
+                    + $"{error.Message.TrimEnd('.')}. Run `testbed unregister-controller --id {id}`");
         }
     }
 

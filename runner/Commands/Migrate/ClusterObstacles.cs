@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Wire;
@@ -22,12 +23,18 @@ internal sealed class ClusterObstacles(ClusterClient cluster, MemoryObstacles me
 
     private readonly Admin _admin = new(cluster);
     private readonly List<Obstacle> _found = [];
+    private readonly List<ApiVersionsResponse> _brokers = [];
 
     public async EngineTask<List<Obstacle>> Find()
     {
         foreach (var id in cluster.Metadata.Brokers.Keys.ToList())
         {
             await CheckBroker(id, $"broker {id}");
+        }
+        var acls = await _admin.Acls.Describe(new AclFilter(), TimeoutMs);
+        if (acls.Error != ErrorCode.SecurityDisabled && IsAnswered("the ACLs", acls.Error))
+        {
+            _found.AddRange(_brokers.SelectMany(it => OfRanges(acls.Value!, it)).Distinct());
         }
         var quorum = await _admin.DescribeQuorum(TimeoutMs);
         if (IsAnswered("the quorum", quorum.Error) && quorum.Value!.Voters.Count < 3)
@@ -53,7 +60,8 @@ internal sealed class ClusterObstacles(ClusterClient cluster, MemoryObstacles me
 
     public static IEnumerable<Obstacle> OfVersions(string place, ApiVersionsResponse node)
     {
-        var newest = new BrokerVersions(node).MetadataVersionMax;
+        var versions = new BrokerVersions(node);
+        var newest = versions.MetadataVersionMax;
         if (newest < KafkaReleases.LevelOf(Oldest))
         {
             yield return new(
@@ -62,10 +70,13 @@ internal sealed class ClusterObstacles(ClusterClient cluster, MemoryObstacles me
                 newest == 0 ? "does not use KRaft" : $"runs a release before {Oldest}",
                 $"Upgrade all nodes to Kafka {Oldest} or later, or copy the topics with MirrorMaker");
         }
-        else if (newest != MetadataVersions.MetadataVersion)
+        else if (newest != MetadataVersions.MetadataVersion && KafkaControllers.IsKafka(versions))
         {
             const string Fix = "Try it first with `testbed verify --seed 1..20 --nodes kafka,testbed`";
-            yield return new("version", place, "does not run Kafka 4.3, the only tested release", Fix, false);
+            var problem = newest is >= MetadataVersions.FirstOfKafka44 and <= MetadataVersions.Highest
+                ? "runs Kafka 4.4. Testbed follows its source, but no real 4.4 node has been tried"
+                : "does not run Kafka 4.3, the only tested release";
+            yield return new("version", place, problem, Fix, false);
         }
         foreach (var one in node.FinalizedFeatures.Where(
             static it => !UnservedData.Supports(it.Name, it.MaxVersionLevel)))
@@ -76,6 +87,27 @@ internal sealed class ClusterObstacles(ClusterClient cluster, MemoryObstacles me
                 $"uses {one.Name}={one.MaxVersionLevel}, which Testbed does not support",
                 "Downgrade the feature, use a newer Testbed, or copy the topics with MirrorMaker");
         }
+    }
+
+    /// <summary>
+    /// Finds the address ranges whose effect would change. Kafka 4.3 ignores them, and 4.4 applies them at
+    /// every metadata.version. Below 4.4-IV1, Testbed applies only those that deny.
+    /// </summary>
+    public static IEnumerable<Obstacle> OfRanges(IEnumerable<Acl> acls, ApiVersionsResponse node)
+    {
+        const short Needed = MetadataVersions.WithAddressRanges;
+        var versions = new BrokerVersions(node);
+        var isEarly = KafkaControllers.IsKafka(versions) && !node.FinalizedFeatures.Exists(
+            static it => it is { Name: Features.MetadataVersion, MaxVersionLevel: >= Needed });
+        var (changing, problem, fix) = versions.MetadataVersionMax >= Needed
+            ? (AclPermission.Allow, "would no longer allow", "Raise metadata.version to 4.4 under Kafka")
+            : (
+                AclPermission.Deny,
+                "has no effect now, but would deny",
+                "Remove it, or name single addresses");
+        return acls.Where(it => isEarly && it.Permission == changing && AclIndex.HasRange(it)).Select(it =>
+            new Obstacle(
+                "acl", $"an ACL of {it.Principal} on {it.Resource} {it.Name}", $"{problem} {it.Host}", fix));
     }
 
     public static IEnumerable<Obstacle> OfTopic(TopicDescription topic, List<DescribedConfig> configs)
@@ -107,6 +139,7 @@ internal sealed class ClusterObstacles(ClusterClient cluster, MemoryObstacles me
         var told = await cluster.Send<ApiVersionsResponse>(new NodeId(id), request, new(TimeoutMs));
         if (IsAnswered(place, told.Response?.ErrorCode ?? told.Error))
         {
+            _brokers.Add(told.Response!);
             _found.AddRange(OfVersions(place, told.Response!));
             var configs = (await Describe(ConfigResourceKind.Broker, [$"{id}"]))[$"{id}"];
             _found.AddRange(SettingObstacles.OfDynamic(place, configs));

@@ -12,7 +12,7 @@ internal sealed class FormatFlags
 {
     private readonly Option<string?> _release = new("--release-version", "-r")
     {
-        Description = "The release of Kafka whose feature levels a new cluster gets. Default: the latest.",
+        Description = "The release of Kafka whose feature levels a new cluster gets. Default: 4.3.",
         HelpName = "version",
     };
 
@@ -66,7 +66,7 @@ internal sealed class FormatFlags
     public IEnumerable<IMetadataRecord> Levels(ParseResult parsed)
     {
         var named = parsed.GetValue(_features)!.Select(KafkaReleases.ParseSupported).ToList();
-        var release = parsed.GetValue(_release) ?? KafkaReleases.Latest;
+        var release = parsed.GetValue(_release) ?? KafkaReleases.OfNewCluster;
         var version = KafkaReleases.ParseSupported(
             $"{Features.MetadataVersion}={KafkaReleases.LevelOf(release)}").Level;
         var isDynamic = new Option[] { Standalone, InitialControllers, NoInitialControllers }

@@ -115,7 +115,7 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
             ("storage", LogLevel.Information),
         ControllerAwaited or QuorumOfAnotherCluster or QuorumVoteWithheld or SettingWithoutEffect =>
             ("cluster", LogLevel.Warning),
-        DenialWithoutEffect => ("security", LogLevel.Warning),
+        DoubtfulAclFound => ("security", LogLevel.Warning),
         AcceptingPaused or SettingLowered => ("network", LogLevel.Warning),
         TransactionTimedOut or CoordinatorFailed => ("coordinator", LogLevel.Warning),
         _ => ("storage", LogLevel.Warning),
@@ -206,9 +206,7 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
                 + "Kafka are missing, see \"The metadata log is in another directory\" in "
                 + "docs/troubleshooting.md.",
             StoreNoticeGiven it => $"the object store {it.Store} {it.Notice}.",
-            DenialWithoutEffect { Acl: var acl } => SecurityLog.Printable(
-                $"an ACL of {acl.Principal} on {acl.Resource} '{acl.Name}' denies nothing, because no client "
-                + $"has the address '{acl.Host}'. Replace it with one ACL for each IP address."),
+            DoubtfulAclFound it => SecurityLog.Printable(it.Warning),
             SettingLowered it => $"{it.Setting} is lowered to {it.Value}, {it.Reason}.",
             SettingWithoutEffect it => $"topic '{it.Topic}': {it.Setting} is a setting of Kafka that Testbed "
                 + "does not have yet; it is kept and does nothing.",

@@ -46,7 +46,7 @@ internal sealed record SenderRights(SecurityPlan? Plan, SecurityImage Security, 
         }
         var own = named.FindAll(acl =>
             (acl.Principal == "User:*" || acl.Principal == Principal)
-            && (acl.Host == "*" || acl.Host == Host));
+            && (acl.Host == "*" || acl.Host == Host || HostInterval.Of(acl.Host)?.Has(Host) == true));
         AclOperation[] implying = operation switch
         {
             Describe => [AclOperation.Read, Write, Delete, Alter],

@@ -31,6 +31,13 @@ internal sealed record ConfiguredValues(
 
     public long BrokerNumber(string name) => long.Parse(BrokerText(name), CultureInfo.InvariantCulture);
 
+    public long Number(string name)
+    {
+        var (text, factor) = Resolve(name);
+        var number = long.Parse(text, CultureInfo.InvariantCulture);
+        return number < 0 ? number : long.Min(number * factor, DurationMsMax);
+    }
+
     /// <summary>Names a setting in which a replica differs from these values, or returns null.</summary>
     public string? FirstIgnoredBy(Partition partition)
     {
@@ -98,13 +105,6 @@ internal sealed record ConfiguredValues(
         ?? OfFile.GetValueOrDefault(name);
 
     private string Text(string name) => Resolve(name).Text.Trim();
-
-    private long Number(string name)
-    {
-        var (text, factor) = Resolve(name);
-        var number = long.Parse(text, CultureInfo.InvariantCulture);
-        return number < 0 ? number : long.Min(number * factor, DurationMsMax);
-    }
 
     private (string Text, long Factor) Resolve(string name) =>
         OfTopic.TryGetValue(name, out var own) ? (own, 1)

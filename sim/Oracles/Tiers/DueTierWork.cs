@@ -43,7 +43,7 @@ internal sealed class DueTierWork(SimStore store, LogAudit audit, MetadataImage 
             : null;
     }
 
-    private static string? DueUpload(StoredTier tier, AuditedReplica? leader)
+    private string? DueUpload(StoredTier tier, AuditedReplica? leader)
     {
         if (leader is null || tier.NewestKey is null)
         {
@@ -51,7 +51,8 @@ internal sealed class DueTierWork(SimStore store, LogAudit audit, MetadataImage 
         }
         var (end, log) = (tier.Newest.End, leader.Log);
         var closed = leader.Segments().SkipLast(1).Where(it => it.End <= leader.Partition.LastStableOffset);
-        if (closed.FirstOrDefault(it => it.SizeBytes > 0 && it.End > end) is { } waiting)
+        if (closed.FirstOrDefault(it => it.SizeBytes > 0 && it.End > end) is { } waiting
+            && new UploadWaits(leader, audit.ValuesOf(leader)).MustUpload(waiting))
         {
             return $"{log.Partition}: the segment at {waiting.Base} is not uploaded";
         }

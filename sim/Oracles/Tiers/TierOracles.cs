@@ -98,6 +98,12 @@ internal sealed class TierOracles : IOracle
             case ManifestConfirmed confirmed:
                 OnUploaded(confirmed.Keys.Folder, confirmed.Partition, confirmed.Manifest.End);
                 break;
+            case UploadBegan began when _audit.Find(node, began.Partition) is { } leader
+                && new UploadWaits(leader, _audit.ValuesOf(leader)) is { AreOff: false } waits:
+                Check(Tidy, _world.Damage.ExcuseFor(began.Partition), node, waits.MayUpload(began.Base) ? null
+                    : $"{began.Partition}: the segment at {began.Base} is uploaded before its lag has "
+                        + "passed");
+                break;
             case StartSentToLedger sent:
                 JudgeStart(node, sent.Keys.Folder, sent.Partition, sent.Start);
                 break;

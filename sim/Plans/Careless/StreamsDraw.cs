@@ -74,6 +74,19 @@ internal static class StreamsDraw
         return plan with { Clients = [.. plan.Clients.DistinctBy(static it => it.Id)] };
     }
 
+    /// <summary>Lets most members use the requests of Kafka Streams 4.4.</summary>
+    public static Plan AddStaticMembers(Plan plan, Prng random) =>
+        !plan.Clients.OfType<StreamsMemberPlan>().Any()
+        ? plan
+        : plan with
+        {
+            Clients =
+            [
+                .. plan.Clients.Select(
+                    it => it is StreamsMemberPlan one && random.Chance(4, 5) ? one with { Version = 1 } : it),
+            ],
+        };
+
     private static IEnumerable<KeyValuePair<string, string>> Settings(Prng random) =>
     [
         .. CarelessDraw.GroupSettings(random),

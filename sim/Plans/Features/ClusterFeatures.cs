@@ -209,6 +209,14 @@ internal static class ClusterFeatures
             : plan with { Clients = [.. clients.Append(admin).DistinctBy(static it => it.Id)] };
     }
 
+    /// <summary>Lets the plan's operator raise metadata.version to the levels of Kafka 4.4.</summary>
+    public static Plan UpgradedLevels(Plan plan)
+    {
+        var clients =
+            plan.Clients.Select(it => it is ClusterAdminPlan one ? one with { Upgrades = true } : it);
+        return plan.Clients.OfType<ClusterAdminPlan>().Any() ? plan with { Clients = [.. clients] } : plan;
+    }
+
     private static bool CanFailOver(Plan plan) =>
         plan.Faults.Count > 0 && plan.Topics.Any(static topic => topic.Replicas > 1);
 

@@ -46,6 +46,10 @@ internal static class PlanFeatures
         new("long-outage", OneIn: 8, ClusterFeatures.LongOutage),
         new("replaced-voter", OneIn: 2, ClusterFeatures.ReplacedVoter),
         new("all-permissions", OneIn: 2, ClusterFeatures.AllPermissions) { NeedsSecurity = true },
+        new("upgraded-levels", OneIn: 2, static (plan, _) => ClusterFeatures.UpgradedLevels(plan))
+        {
+            Marks = [new("client.controller-unregistered", 1_000), new("client.range-acl-created", 1_000)],
+        },
 
         // Groups and transactions
         new("careless-groups", OneIn: 4, CarelessDraw.AddGroup) { Marks = CarelessDraw.GroupMarks },
@@ -55,6 +59,10 @@ internal static class PlanFeatures
             Marks = CarelessDraw.TransactionMarks,
         },
         new("streams-groups", OneIn: 6, StreamsDraw.AddTo) { Marks = StreamsDraw.Marks },
+        new("static-streams-members", OneIn: 2, StreamsDraw.AddStaticMembers)
+        {
+            Marks = [new("streams-instance-returned", 1_000)],
+        },
         new("streams-transactions", OneIn: 2, StreamsDraw.AddTransactor) { NeedsTransactions = true },
 
         // Producers and consumers
@@ -94,6 +102,10 @@ internal static class PlanFeatures
 
         // Disks
         new("tiers", OneIn: 5, TierDraw.AddTo) { Marks = TierDraw.Marks },
+        new("delayed-uploads", OneIn: 3, TierDraw.DelayUploads)
+        {
+            Marks = [new("tier-upload-delayed", 1_000)],
+        },
         new("small-fetches", OneIn: 2, SettingsDraw.LimitTieredFetches),
         new("metadata-disk", OneIn: 6, DiskFeatures.SeparateMetadata),
         new(FillingDisk.Named, OneIn: 6, DiskFeatures.Filling)

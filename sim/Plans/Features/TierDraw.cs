@@ -73,6 +73,26 @@ internal static class TierDraw
             : plan;
     }
 
+    /// <summary>Gives the tiered topics lags that are below each retention that plans give.</summary>
+    public static Plan DelayUploads(Plan plan, Prng random)
+    {
+        var topics = plan.Topics.Select(it => !it.IsTiered ? it : it with
+        {
+            Configs = it.Configs
+                .SetItem(Topic.RemoteCopyLagMs.Name, Lag(it, Topic.LocalRetentionMs, Topic.RetentionMs))
+                .SetItem(
+                    Topic.RemoteCopyLagBytes.Name, Lag(it, Topic.LocalRetentionBytes, Topic.RetentionBytes)),
+        });
+        return plan.HasStore ? plan with { Topics = [.. topics] } : plan;
+
+        string Lag(TopicPlan topic, params Setting<long>[] limits)
+        {
+            var most =
+                limits.Select(it => topic.Number(it.Name) is >= 0 and < 200 and var own ? own : 200).Min();
+            return random.Chance(1, 2) ? "-1" : $"{random.Between(most / 2, most)}";
+        }
+    }
+
     /// <summary>A churned topic has no history that depends on its policy.</summary>
     private static bool Fits(Plan plan, TopicPlan topic) => !topic.IsCompacted || plan.IsChurned(topic);
 

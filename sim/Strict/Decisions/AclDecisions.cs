@@ -10,6 +10,8 @@ namespace Testbed.Sim.Oracles;
 /// <summary>The model of CreateAcls and DeleteAcls, and of the filters that DescribeAcls shares.</summary>
 internal static class AclDecisions
 {
+    private const short FirstVersionWithRanges = 32;
+
     public static void Judge(JudgedStep step)
     {
         switch (step.Request, step.Response)
@@ -61,7 +63,11 @@ internal static class AclDecisions
             var acl = AclOf(
                 (it.ResourceType, it.ResourceName, it.ResourcePatternType),
                 (it.Principal, it.Host, it.Operation, it.PermissionType));
-            if (step.Expect(result.ErrorCode, (!IsValid(acl), ErrorCode.InvalidRequest)))
+            var isEarly = acl.Host.Contains('/')
+                && step.Before.FeatureLevel(Features.MetadataVersion) < FirstVersionWithRanges;
+            if (step.Expect(
+                result.ErrorCode, (!IsValid(acl), ErrorCode.InvalidRequest), (
+                    isEarly, ErrorCode.UnsupportedVersion)))
             {
                 expected.Add(acl);
             }
@@ -95,8 +101,10 @@ internal static class AclDecisions
         && acl is { Pattern: AclPattern.Literal or AclPattern.Prefixed, Name.Length: > 0 }
         && (acl.Resource != AclResource.Cluster || acl.Name == Acl.ClusterName)
         && acl.Principal.Contains(':')
-        && (acl.Permission == AclPermission.Allow || acl.Host == Acl.Wildcard
-            || acl.Host.All(static it => it is '.' or (>= '0' and <= '9')));
+        && (acl.Host.Contains('/')
+            ? HostInterval.Of(acl.Host) is not null
+            : acl.Permission == AclPermission.Allow || acl.Host == Acl.Wildcard
+                || acl.Host.All(static it => it is '.' or (>= '0' and <= '9')));
 
     private static bool Matches(DeleteAclsRequestFilter filter, Acl acl)
     {

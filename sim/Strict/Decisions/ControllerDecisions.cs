@@ -64,6 +64,7 @@ internal sealed class ControllerDecisions(Cluster cluster, Disturbances disturba
         JudgeTakeover(step);
         term.Image = step.After;
         BrokerDecisions.Judge(step);
+        RegistrationDecisions.Judge(step);
         TopicDecisions.Judge(step);
         ReplicaDecisions.Judge(step);
         FeatureDecisions.Judge(step);
@@ -137,7 +138,7 @@ internal sealed class ControllerDecisions(Cluster cluster, Disturbances disturba
             or ApiKey.UpdateFeatures or ApiKey.UnregisterBroker or ApiKey.AlterConfigs
             or ApiKey.IncrementalAlterConfigs or ApiKey.CreateAcls or ApiKey.DeleteAcls
             or ApiKey.AlterClientQuotas or ApiKey.AlterUserScramCredentials or ApiKey.CreateDelegationToken
-            or ApiKey.RenewDelegationToken or ApiKey.ExpireDelegationToken;
+            or ApiKey.RenewDelegationToken or ApiKey.ExpireDelegationToken or ApiKey.UnregisterController;
 
     /// <summary>A broker changes its loggers itself, and checks a change of its own config first.</summary>
     private static bool MayBeLocal(ServedCall call) => call.Request switch

@@ -43,8 +43,10 @@ internal static class DerivedState
     {
         foreach (var acl in acls)
         {
-            var rights = new SenderRights(plan, security, acl.Principal.Split(':')[1], acl.Host);
-            SenderRights[] senders = [rights, rights with { Host = "other" }, rights with { User = "eve" }];
+            var senders =
+                from host in (HostInterval.Of(acl.Host)?.Edges ?? [acl.Host]).Append("other")
+                from user in new[] { acl.Principal.Split(':')[1], "eve" }
+                select new SenderRights(plan, security, user, host);
             var asked =
                 from sender in senders
                 from name in new[] { acl.Name, $"{acl.Name}s" }

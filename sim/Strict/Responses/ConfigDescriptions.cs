@@ -78,11 +78,16 @@ internal sealed class ConfigDescriptions(
         {
             return null;
         }
-        var definitions = Definitions().Where(it => keys.Count == 0 || keys.Contains(it.Name));
+        var definitions =
+            Definitions().Where(it => (keys.Count == 0 || keys.Contains(it.Name)) && IsListed(it));
         return Difference(
             definitions.Where(it => !IsOfSimulator(it.Name)).Select(LineOf),
             told.Configs.Where(it => !IsOfSimulator(it.Name)).Select(LineOf));
     }
+
+    private bool IsListed(SettingDefinition definition) => !definition.IsOfKafka44
+        || answer.Image.FeatureLevel(Features.MetadataVersion) >= MetadataVersions.FirstOfKafka44
+        || SynonymsOf(definition).Any(static it => it.Source != ConfigSource.DefaultConfig);
 
     private ErrorCode Refusal()
     {

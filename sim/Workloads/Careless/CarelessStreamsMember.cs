@@ -44,6 +44,7 @@ internal sealed class CarelessStreamsMember(CarelessClient client, StreamsMember
         {
             RebalanceTimeoutMs = 2 * client.RebalanceTimeoutMs(),
             RevokesOneIn = client.OneOf(1, 1, 1, 2, 1_000),
+            InstanceId = plan.Version > 0 ? client.OneOf(null, "instance", plan.Process, plan.Process) : null,
         };
         var failedJoins = 0;
         while (failedJoins < 3 && client.Stays())
@@ -64,7 +65,7 @@ internal sealed class CarelessStreamsMember(CarelessClient client, StreamsMember
         }
         if (client.Random.Chance(7, 8))
         {
-            var leave = thread.Minimal(epoch: -1);
+            var leave = thread.Minimal(thread.InstanceId is null ? -1 : client.OneOf(-1, -2, -2, -2));
             leave.ShutdownApplication = client.Slips();
             await thread.Ask(leave);
             var reset = new OffsetDeleteRequest
@@ -91,6 +92,10 @@ internal sealed class CarelessStreamsMember(CarelessClient client, StreamsMember
             ("assignment.interval.ms", 0, 400), ("initial.rebalance.delay.ms", 0, 400),
             ("num.standby.replicas", 0, 2), ("num.standby.replicas", 1, 3));
         var change = new AlterConfigOp($"streams.{name}", $"{client.Random.Between(least, most)}");
+        if (plan.Version > 0 && client.Random.Chance(1, 4))
+        {
+            change = new("streams.rack.aware.assignment.tags", client.OneOf("zone", ""));
+        }
         await _admin.AlterConfigs(ConfigResourceKind.Group, plan.Group, [change], StreamThread.TimeoutMs);
     }
 

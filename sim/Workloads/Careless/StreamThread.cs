@@ -25,6 +25,8 @@ internal sealed class StreamThread(CarelessClient client, string process, Sample
 
     public List<StreamsTask> Owned { get; private set; } = [];
 
+    public string? InstanceId { get; init; }
+
     public required int RebalanceTimeoutMs { get; init; }
 
     /// <summary>Before each heartbeat, the thread closes a revoked task with a chance of 1 in N.</summary>
@@ -39,7 +41,7 @@ internal sealed class StreamThread(CarelessClient client, string process, Sample
             IncludeAuthorizedOperations = client.Random.Chance(1, 2),
         };
         var told = await client.Groups.Ask<StreamsGroupDescribeResponse>(
-            request, version: 0, static it => it.Groups[^1].ErrorCode);
+            request, VersionOf(client), static it => it.Groups[^1].ErrorCode);
         return told?.Groups[^1];
     }
 
@@ -68,6 +70,7 @@ internal sealed class StreamThread(CarelessClient client, string process, Sample
         GroupId = topology.Group,
         MemberId = Self.Id,
         MemberEpoch = epoch,
+        InstanceId = InstanceId,
         EndpointInformationEpoch = _endpointsEpoch,
     };
 
@@ -75,7 +78,7 @@ internal sealed class StreamThread(CarelessClient client, string process, Sample
     public async EngineTask<StreamsGroupHeartbeatResponse?> Ask(StreamsGroupHeartbeatRequest request)
     {
         var told = await client.Groups.Ask<StreamsGroupHeartbeatResponse>(
-            request, version: 0, static it => it.ErrorCode);
+            request, VersionOf(client), static it => it.ErrorCode);
         if (Has(told, StreamsStatus.MissingSourceTopics)
             && client.Topics.Image.Topic(topology.Source) is null)
         {
@@ -108,4 +111,6 @@ internal sealed class StreamThread(CarelessClient client, string process, Sample
 
     public static StreamsGroupHeartbeatRequestTaskIds TaskIds(string id, List<int> partitions) =>
         new() { SubtopologyId = id, Partitions = partitions };
+
+    private static short VersionOf(CarelessClient client) => (client.Plan as StreamsMemberPlan)?.Version ?? 0;
 }

@@ -83,6 +83,9 @@ internal sealed class AdminLine(ClientContext client, Plan plan)
         return (await connection.Send<T>(request, new RequestOptions(2 * TimeoutMs, 0, version))).Response;
     }
 
+    /// <summary>Lets later requests open new connections. The old ones finish their requests.</summary>
+    public void Reconnect() => _connections.Clear();
+
     public void MarkIf(bool isReached, string mark)
     {
         if (isReached)

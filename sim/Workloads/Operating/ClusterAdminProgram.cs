@@ -31,6 +31,10 @@ internal sealed class ClusterAdminProgram(AdminLine line, ClusterAdminPlan plan)
                 _ = _topics.Fill();
                 _ = ActOnSettings();
                 _ = new ReplicaLookups(line).Send();
+                if (plan.Upgrades)
+                {
+                    _ = new UpgradeCalls(line).Send();
+                }
             }
             await shard.Delay(line.Random.Between(1, plan.PauseMsMax));
         }

@@ -80,9 +80,9 @@ internal sealed class ClusterChanges(AdminLine line, ClusterAdminPlan plan)
         var current = line.Image.FeatureLevel(Features.MetadataVersion);
         (string Name, long Level)[] levels =
         [
-            (Features.MetadataVersion, current + Random.Between(-1, 6)),
+            (Features.MetadataVersion, Skipping(current + Random.Between(-1, 6), 31, 33)),
             (Features.EligibleLeaderReplicas, plan.IsRash ? Random.Below(2) : 1),
-            (line.Slips() ? "unknown.version" : "share.version", Random.Between(-1, 2)),
+            (line.Slips() ? "unknown.version" : "share.version", Skipping(Random.Between(-1, 2), 2, 2)),
         ];
         var count = line.OneOf(1, 1, 2);
         var chosen = Random.Shuffled(levels).Take(count).ToList();
@@ -108,6 +108,12 @@ internal sealed class ClusterChanges(AdminLine line, ClusterAdminPlan plan)
         var response = await line.Send<UnregisterBrokerResponse>(_ => request);
         line.MarkIf(response is { ErrorCode: ErrorCode.None }, "client.broker-unregistered");
     }
+
+    /// <summary>
+    /// Replaces a level of Kafka 4.4 with an unknown one, because plans must ask for those.
+    /// </summary>
+    private static long Skipping(long level, int first, int last) =>
+        level >= first && level <= last ? last + 1 : level;
 
     private UpdateFeaturesRequestFeatureUpdateKey Update(string name, short level, short version)
     {

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Workloads;
@@ -30,6 +31,17 @@ internal sealed class ScratchAcls(AdminLine line)
             await line.Send<DeleteAclsResponse>(
                 version => new DeleteAclsRequest { Filters = Repeated(line.Some(() => Filter(version))) });
         }
+    }
+
+    public async EngineTask CreateWithRange()
+    {
+        var told = await line.Send<CreateAclsResponse>(version =>
+        {
+            var acl = Valid(version);
+            acl.Host = $"192.0.2.{Random.Below(256)}/{(line.Slips() ? 0 : Random.Between(15, 33))}";
+            return new CreateAclsRequest { Creations = [acl] };
+        });
+        line.MarkIf(told is { Results: [{ ErrorCode: ErrorCode.None }] }, "client.range-acl-created");
     }
 
     public async EngineTask Describe() => await line.Send<DescribeAclsResponse>(version =>

@@ -160,15 +160,36 @@ public sealed class KafkaDirectoryTests
             1).ErrorMessage;
     }
 
-    private void Format(short level)
+    [Fact]
+    public void The_first_records_may_be_in_the_snapshot_at_offset_0_as_Kafka_44_writes_them()
+    {
+        Format(33, isInSnapshot: true);
+        Fill();
+        _bench.Restart();
+
+        Assert.Equal(33, _bench.Node.Metadata.Image.FeatureLevel("metadata.version"));
+    }
+
+    private void Format(short level, bool isInSnapshot = false)
     {
         var first = new FeatureLevelRecord { Name = "metadata.version", FeatureLevel = level };
         var bytes = new MetadataSnapshot(default, [first], null)
             .Write(new(_bench.ClientShard), static _ => 0);
+        var (files, identity) = (Disk.CopyOf(MetadataQuorum.Directory)!, Disk.Contents("meta.properties")!);
+        files.Clear();
         _bench.Crash(CrashKind.Process, _ =>
         {
             Disk.Wipe();
-            Disk.Put("bootstrap.checkpoint", bytes);
+            if (isInSnapshot)
+            {
+                files.Add("00000000000000000000-0000000000.checkpoint", bytes);
+                Disk.Put("meta.properties", identity);
+                Disk.Replace(MetadataQuorum.Directory, files);
+            }
+            else
+            {
+                Disk.Put("bootstrap.checkpoint", bytes);
+            }
         });
     }
 

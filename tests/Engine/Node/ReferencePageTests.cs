@@ -33,14 +33,12 @@ public sealed class ReferencePageTests
     [
         "\n| Key | API | Versions | Served by | Permissions |\n|---|---|---|---|---|",
         .. ApiTable.Rows.OrderBy(static row => row.Api).Select(Row),
-        "\n## Not served\n",
-        List(ApiCatalogue.Keys.ToArray().Except(ApiTable.Rows.Select(static row => row.Api))),
     ]);
 
     [Fact]
     public void An_API_has_one_row_and_only_listeners_that_its_schema_allows()
     {
-        Assert.Distinct(ApiTable.Rows.Select(static row => row.Api));
+        Assert.Equal(ApiCatalogue.Keys.ToArray(), ApiTable.Rows.Select(static row => row.Api).Order());
         Assert.Empty(ApiTable.Rows
             .Where(static row => !ApiCatalogue.Of(row.Api).Listeners.HasFlag(row.Listeners))
             .Select(static row => row.Api));

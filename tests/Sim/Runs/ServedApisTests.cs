@@ -24,7 +24,7 @@ public sealed class ServedApisTests(ITestOutputHelper output)
     private static readonly string[] Features =
     [
         "changing-voters", "operator", "all-permissions", "careless-groups", "careless-transactions",
-        "streams-groups", "share-groups",
+        "streams-groups", "share-groups", "upgraded-levels",
     ];
 
     [Fact]

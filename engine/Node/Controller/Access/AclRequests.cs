@@ -27,8 +27,12 @@ internal static class AclRequests
 
     private static AdminError NoSuchHost { get; } = new(
         ErrorCode.InvalidRequest,
-        "the ACL would deny nothing, because its host is not the IP address of a client; give one address "
-            + "or *, and no name, range or port");
+        "the ACL would deny nothing, because its host is not the IP address of a client; give an address, "
+            + "a range or *, and no name or port");
+
+    private static AdminError NoRange { get; } = new(
+        ErrorCode.InvalidRequest,
+        "the host of an ACL is *, an IP address, or a range in CIDR notation such as 10.0.0.0/8 or fd00::/8");
 
     /// <summary>
     /// Whether the request has a number without a meaning. Kafka then closes the connection.
@@ -56,8 +60,8 @@ internal static class AclRequests
             var acl = AclIndex.Read(record);
             var error = request.Creations.Count > Limits.AclsPerRequest ? TooMany
                 : Problem(acl) is { } problem ? new AdminError(ErrorCode.InvalidRequest, problem)
-                : AclIndex.DeniesNoHost(acl) && !existing.Contains(acl) ? NoSuchHost
-                : null;
+                : existing.Contains(acl) ? null
+                : HostProblem(draft.Image, acl);
             if (error is null && existing.Add(acl))
             {
                 draft.Add(record);
@@ -144,6 +148,19 @@ internal static class AclRequests
         _ when !acl.Principal.Contains(':') => $"the principal has no type; write User:{acl.Principal}",
         _ => null,
     };
+
+    private static AdminError? HostProblem(MetadataImage image, Acl acl)
+    {
+        var lack = MetadataVersions.Lack(image, MetadataVersions.WithAddressRanges, "address ranges in ACLs");
+        if (acl.Host.Contains('/'))
+        {
+            return lack is not null ? new AdminError(ErrorCode.UnsupportedVersion, lack)
+                : AclIndex.HasRange(acl) ? null
+                : NoRange;
+        }
+        return AclIndex.DeniesNoHost(acl) ? NoSuchHost : lack is null
+            && acl.Host.Length == 0 ? NoRange : null;
+    }
 
     private static DescribeAclsResponseResource Described(List<AccessControlEntryRecord> acls) => new()
     {

@@ -1,4 +1,6 @@
 using System.Linq;
+using Testbed.Client;
+using Testbed.Node.Authorization;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -21,7 +23,7 @@ public static class FeatureUpdates
         // A repeated entry is checked once, because each check visits the features of all nodes.
         var problem = request.FeatureUpdates
             .DistinctBy(static it => (it.Feature, it.MaxVersionLevel, it.UpgradeType, it.AllowDowngrade))
-            .Select(entry => Problem(draft.Image, entry, quorum))
+            .Select(entry => Problem(draft, entry, quorum))
             .FirstOrDefault(static problem => problem is not null) ?? Dependency(draft.Image, request);
         if (problem is not null)
         {
@@ -69,15 +71,16 @@ public static class FeatureUpdates
     }
 
     private static string? Problem(
-        MetadataImage image, UpdateFeaturesRequestFeatureUpdateKey entry, QuorumLevel quorum)
+        MetadataDraft draft, UpdateFeaturesRequestFeatureUpdateKey entry, QuorumLevel quorum)
     {
-        var level = entry.MaxVersionLevel;
+        var (image, level) = (draft.Image, entry.MaxVersionLevel);
         var isOfQuorum = entry.Feature == Features.KraftVersion;
         var current = isOfQuorum ? quorum.Level : image.FeatureLevel(entry.Feature);
         var reason = entry.UpgradeType is < Upgrade or > UnsafeDowngrade
             ? "The controller does not support the given upgrade type."
-            : Unsupported(image, entry.Feature, level)
+            : Unsupported(draft, entry.Feature, level)
                 ?? Direction(current, entry)
+                ?? (entry.Feature == Features.MetadataVersion ? DormantGrant(image, level) : null)
                 ?? (isOfQuorum && level > current ? quorum.Obstacle : null);
         return reason is null
             ? null
@@ -95,7 +98,23 @@ public static class FeatureUpdates
             request.FeatureUpdates.Exists(it => it.Feature == feature && it.MaxVersionLevel >= level);
     }
 
-    private static string? Unsupported(MetadataImage image, string feature, short level)
+    /// <summary>
+    /// Kafka 4.3 and earlier releases have stored ACLs with address ranges, without effect.
+    /// </summary>
+    private static string? DormantGrant(MetadataImage image, short level)
+    {
+        const short Needed = MetadataVersions.WithAddressRanges;
+        var grants = image.Security.AccessControlEntries.Values.Select(AclIndex.Read)
+            .Where(static it => it.Permission == AclPermission.Allow && AclIndex.HasRange(it));
+        return level >= Needed && MetadataVersions.LevelOf(image) < Needed
+            && grants.FirstOrDefault() is { } acl
+            ? "Stored ACLs with address ranges would begin to grant access. Remove them with `testbed acls`, "
+                + "raise the level, and add those again that you want. One allows "
+                + $"{acl.Principal} from {acl.Host} on {acl.Resource} '{acl.Name}'."
+            : null;
+    }
+
+    private static string? Unsupported(MetadataDraft draft, string feature, short level)
     {
         if (!Features.Supported.Any(range => range.Name == feature))
         {
@@ -105,14 +124,16 @@ public static class FeatureUpdates
         {
             return "The controller does not support this level.";
         }
-        foreach (var broker in image.Brokers)
+        foreach (var broker in draft.Image.Brokers)
         {
             if (!FeatureSupport.CanWorkAt(broker.SupportedFeatures, feature, level))
             {
                 return $"Broker {broker.Id} does not support this level.";
             }
         }
-        foreach (var controller in image.Controllers)
+        // A former voter must not block the level at which it can be unregistered.
+        var voters = draft.Image.Controllers.Where(it => draft.Settings.IsVoter(new(it.ControllerId)));
+        foreach (var controller in voters)
         {
             var ranges = controller.Features.Select(static range =>
                 new FeatureRange(range.Name, range.MinSupportedVersion, range.MaxSupportedVersion));

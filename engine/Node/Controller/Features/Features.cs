@@ -32,7 +32,7 @@ public static class Features
     /// <summary>A pseudo-feature of the brokers with an object store, except those of ed6330b.</summary>
     internal const string ReadsStoreLedger = "testbed.store.ledger";
 
-    /// <summary>Level 1 enables share groups (KIP-932).</summary>
+    /// <summary>Level 1 enables share groups (KIP-932), and level 2 dead-letter topics (KIP-1191).</summary>
     internal const string ShareVersion = "share.version";
 
     /// <summary>Level 1 enables streams groups (KIP-1071).</summary>
@@ -44,8 +44,8 @@ public static class Features
         new(EligibleLeaderReplicas, 0, 1),
         new(GroupVersion, 0, 1),
         new(KraftVersion, 0, 1),
-        new(MetadataVersion, 7, MetadataVersions.MetadataVersion),
-        new(ShareVersion, 0, 1),
+        new(MetadataVersion, 7, MetadataVersions.Highest),
+        new(ShareVersion, 0, 2),
         new(StreamsVersion, 0, 1),
         new(TransactionVersion, 0, 2),
     ];

@@ -182,6 +182,14 @@ public sealed class MetadataImage
     internal void Put(RegisterControllerRecord controller) =>
         _controllers = _controllers.SetItem(controller.ControllerId, controller);
 
+    internal bool HasController(int id) => _controllers.ContainsKey(id);
+
+    internal void RemoveController(int id)
+    {
+        Invariant.Assert(HasController(id));
+        _controllers = _controllers.Remove(id);
+    }
+
     /// <summary>Level 0 turns the feature off.</summary>
     internal void PutFeature(string name, short level) =>
         Features = level == 0 ? Features.Remove(name) : Features.SetItem(name, level);

@@ -5,7 +5,7 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Applies every record type of metadata.version 4.3 to a metadata image. It deliberately ignores
+/// Applies every record type of metadata.version 4.4 to a metadata image. It deliberately ignores
 /// ZkMigrationState (there is no ZooKeeper) and NoOp. The caller resolves metadata transactions.
 /// </summary>
 public static class MetadataReplay
@@ -45,6 +45,9 @@ public static class MetadataReplay
                 break;
             case RegisterControllerRecord controller:
                 image.Put(controller);
+                break;
+            case UnregisterControllerRecord gone:
+                image.RemoveController(gone.ControllerId);
                 break;
             default:
                 if (!BrokerRecords.TryApply(image, record))

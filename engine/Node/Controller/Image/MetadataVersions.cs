@@ -1,5 +1,7 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
+using Testbed.Node.Settings;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -11,7 +13,11 @@ namespace Testbed.Node.Controller;
 /// </summary>
 public static class MetadataVersions
 {
+    /// <summary>The level of a new cluster, which Kafka 4.3 and earlier releases can join.</summary>
     public const short MetadataVersion = 30;
+
+    internal const short Highest = 33;
+    internal const short FirstOfKafka44 = 31;
 
     // The first levels at which Kafka stores these things.
     internal const short WithScram = 11;
@@ -21,6 +27,8 @@ public static class MetadataVersions
     private const short WithMigration = 8;
     private const short WithDirectories = 17;
     internal const short WithCordons = 30;
+    internal const short WithAddressRanges = 32;
+    internal const short WithControllerRemoval = 33;
 
     /// <summary>The version of a record at metadata.version 4.3-IV0, the level of a new cluster.</summary>
     public static short Of(IMetadataRecord record) => At(MetadataVersion, record);
@@ -28,6 +36,10 @@ public static class MetadataVersions
     /// <summary>The finalized level, or that of a new cluster if none is finalized yet.</summary>
     internal static short LevelOf(MetadataImage image) =>
         image.FeatureLevel(Features.MetadataVersion) is > 0 and var level ? level : MetadataVersion;
+
+    /// <summary>Returns the configs that responses list at the finalized level.</summary>
+    internal static IEnumerable<ConfigEntry> Listed(MetadataImage image, IEnumerable<ConfigEntry> entries) =>
+        LevelOf(image) >= FirstOfKafka44 ? entries : entries.Where(static it => !it.IsDefaultOfKafka44);
 
     /// <summary>Returns an error message if the finalized level is below the needed one.</summary>
     internal static string? Lack(MetadataImage image, short needed, string feature) => LevelOf(image) < needed

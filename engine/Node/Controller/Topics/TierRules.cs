@@ -26,7 +26,8 @@ internal static class TierRules
             draft.Settings.File, after.Clear(), image.Configs(ConfigResource.Cluster));
         var settings = new TopicSettings(after, defaults.InForce);
         var problem = !isTiered ? DisablingProblem(settings)
-            : (wasTiered ? null : NodeProblem(draft)) ?? TopicProblem(topic, settings);
+            : (wasTiered ? null : NodeProblem(draft)) ?? TopicProblem(topic, settings)
+                ?? OldBrokerProblem(image, topic, after);
         return problem is null ? null : new AdminError(ErrorCode.InvalidConfig, problem);
     }
 
@@ -66,7 +67,26 @@ internal static class TierRules
                 + "being an empty list.";
         }
         return LimitProblem(settings, Setting.Topic.LocalRetentionBytes, Setting.Topic.RetentionBytes)
-            ?? LimitProblem(settings, Setting.Topic.LocalRetentionMs, Setting.Topic.RetentionMs);
+            ?? LimitProblem(settings, Setting.Topic.LocalRetentionMs, Setting.Topic.RetentionMs)
+            ?? LagProblem(settings, Setting.Topic.RemoteCopyLagBytes, settings.Log.LocalRetentionBytes)
+            ?? LagProblem(settings, Setting.Topic.RemoteCopyLagMs, settings.Log.LocalRetentionMs);
+    }
+
+    private static string? LagProblem(TopicSettings settings, Setting<long> lag, long local) =>
+        local >= 0 && settings.Get(lag) is var own && own > local
+            ? SettingDefinition.Invalid(
+                lag.Name, $"{own}", $"it must not exceed the local retention, {local}")
+            : null;
+
+    private static string? OldBrokerProblem(
+        MetadataImage image, string topic, ImmutableSortedDictionary<string, string> after)
+    {
+        var name = Setting.Topic.RemoteCopyLagMs.Name;
+        var old = image.Brokers.FirstOrDefault(static it => !FeatureSupport.CanWorkAt(
+            it.SupportedFeatures, Features.MetadataVersion, MetadataVersions.FirstOfKafka44));
+        var isNew =
+            after.ContainsKey(name) && !image.Configs(new(ConfigResourceType.Topic, topic)).ContainsKey(name);
+        return isNew && old is not null ? $"Broker {old.Id} would ignore {name}. Upgrade it first." : null;
     }
 
     private static string? LimitProblem(TopicSettings settings, Setting<long> local, Setting<long> whole)

@@ -9,6 +9,9 @@ namespace Testbed.Node.Groups;
 internal sealed record StreamsHeartbeat(
     StreamsGroupHeartbeatRequest Request, string ClientId, string ClientHost)
 {
+    /// <summary>Version 1 has static members, task offsets and the status of missing tags.</summary>
+    public short Version { get; init; }
+
     public bool IsJoining => Request.MemberEpoch == HeartbeatCommand.Joins;
 
     /// <summary>A member sends its topology only when it joins.</summary>

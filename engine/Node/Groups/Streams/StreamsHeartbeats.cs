@@ -11,17 +11,19 @@ internal sealed class StreamsHeartbeats(
     StreamsGroup group, StreamsTargets targets, StreamsProgress progress, IGroupHost host)
 {
     private readonly StreamsEndpoints _endpoints = new(group, host);
+    private readonly StreamsInstances _instances = new(group, progress);
 
     // The first member that has asked for a shutdown since the group was empty. No record stores it.
     private string? _shutdownBy;
 
     /// <summary>Returns the error response, or null if the group accepts the heartbeat.</summary>
     public StreamsGroupHeartbeatResponse? Refusal(StreamsHeartbeat beat) =>
-        beat.IsJoining ? RefusalOfJoin(beat)
+        _instances.Refusal(beat) is { } refusal ? refusal
+        : beat.IsJoining ? RefusalOfJoin(beat)
         : group.Find(beat.Request.MemberId) is null ? StreamsHeartbeat.Refusal(
             ErrorCode.UnknownMemberId,
             $"'{beat.Request.MemberId}' is not a member of the group: its session may have ended; join again")
-        : beat.Request.MemberEpoch == HeartbeatCommand.Leaves ? null
+        : beat.Request.MemberEpoch <= HeartbeatCommand.Leaves ? null
         : RefusalOfMember(beat);
 
     /// <summary>Applies an accepted heartbeat. The response must wait until the changes commit.</summary>
@@ -40,15 +42,26 @@ internal sealed class StreamsHeartbeats(
             progress.Remove([request.MemberId], changes);
             return new() { MemberId = request.MemberId, MemberEpoch = request.MemberEpoch };
         }
+        if (request.MemberEpoch == HeartbeatCommand.LeavesTemporarily)
+        {
+            _instances.LeaveTemporarily(request.MemberId, changes);
+            return new() { MemberId = request.MemberId, MemberEpoch = request.MemberEpoch };
+        }
+        if (beat.IsJoining)
+        {
+            _instances.TakeOver(request, changes);
+        }
         var before = group.HoldingOf(request.MemberId);
         var member = Admit(beat, changes);
         progress.Advance(member, beat.Owned, changes);
+        progress.NoteOffsets(request);
         return Response(beat, member, before);
     }
 
     private StreamsGroupHeartbeatResponse? RefusalOfJoin(StreamsHeartbeat beat)
     {
-        if (group.Find(beat.Request.MemberId) is null && group.Members.Count >= targets.Settings.MembersMax)
+        var member = group.Find(beat.Request.MemberId) ?? _instances.OwnerOf(beat.Request);
+        if (member is null && group.Members.Count >= targets.Settings.MembersMax)
         {
             return StreamsHeartbeat.Refusal(
                 ErrorCode.GroupMaxSizeReached,
@@ -98,7 +111,7 @@ internal sealed class StreamsHeartbeats(
         {
             changes.Add(StreamsRecords.Topology(group.Id, topology));
         }
-        targets.Update(hasChanged, changes);
+        targets.Update(known is { InstanceId: not null } ? !member.IsPlacedLike(known) : hasChanged, changes);
         return member;
     }
 
@@ -111,9 +124,11 @@ internal sealed class StreamsHeartbeats(
             MemberId = member.Id,
             MemberEpoch = holding.Epoch,
             HeartbeatIntervalMs = targets.Settings.HeartbeatIntervalMs,
+            TaskOffsetIntervalMs = beat.Version > 0 ? StreamsSettings.TaskOffsetIntervalMs : 0,
+            AcceptableRecoveryLag = StreamsSettings.AcceptableRecoveryLag,
             Status =
             [
-                .. Statuses(member).Select(static it => new StreamsGroupHeartbeatResponseStatus
+                .. Statuses(member, beat.Version).Select(static it => new StreamsGroupHeartbeatResponseStatus
                 {
                     StatusCode = (sbyte)it.Code,
                     StatusDetail = ErrorText.Short(it.Detail),
@@ -133,7 +148,7 @@ internal sealed class StreamsHeartbeats(
         return response;
     }
 
-    private IEnumerable<(StreamsStatus Code, string Detail)> Statuses(StreamsMember member)
+    private IEnumerable<(StreamsStatus Code, string Detail)> Statuses(StreamsMember member, short version)
     {
         var epoch = targets.Layout.Topology.Value.Epoch;
         if (member.TopologyEpoch < epoch)
@@ -154,6 +169,12 @@ internal sealed class StreamsHeartbeats(
         {
             yield return (StreamsStatus.ShutdownApplication,
                 $"Member {_shutdownBy} has asked the whole application to shut down; see its log");
+        }
+        if (version > 0 && targets.Settings.RequiredTags.Except(member.Tags.Select(static it => it.Key))
+            .ToList() is [_, ..] missing)
+        {
+            yield return (StreamsStatus.MissingClientTags,
+                $"Set client.tag.NAME for streams.rack.aware.assignment.tags: {string.Join(", ", missing)}");
         }
     }
 

@@ -53,6 +53,8 @@ internal sealed class StreamsMembers : IHeartbeatMembers
     public IReadOnlySet<string> Subscribed() => new SortedSet<string>(
         Count == 0 ? [] : Layout.Topology.Readers.Select(static it => it.Key), StringComparer.Ordinal);
 
+    public TaskOffsets OffsetsOf(string memberId) => _progress.OffsetsOf(memberId);
+
     public void Apply(ICoordinatorKey key, ICoordinatorValue? value) => Group.Apply(key, value);
 
     public void OnLoaded()

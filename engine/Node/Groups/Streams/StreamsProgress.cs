@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Groups;
 
@@ -7,6 +8,7 @@ namespace Testbed.Node.Groups;
 internal sealed class StreamsProgress(StreamsGroup group, StreamsTargets targets, IGroupHost host)
 {
     private readonly ConsumerSessions _sessions = new();
+    private readonly Dictionary<string, TaskOffsets> _offsets = [];
 
     public Instant NextDeadline => _sessions.NextDeadline;
 
@@ -30,6 +32,16 @@ internal sealed class StreamsProgress(StreamsGroup group, StreamsTargets targets
         Renew(member);
     }
 
+    public TaskOffsets OffsetsOf(string memberId) => _offsets.GetValueOrDefault(memberId) ?? TaskOffsets.None;
+
+    public void NoteOffsets(StreamsGroupHeartbeatRequest request)
+    {
+        if ((request.TaskOffsets ?? request.TaskEndOffsets) is not null)
+        {
+            _offsets[request.MemberId] = OffsetsOf(request.MemberId).With(request, targets.Layout);
+        }
+    }
+
     public void RestartTimeouts()
     {
         foreach (var member in group.Members)
@@ -45,12 +57,28 @@ internal sealed class StreamsProgress(StreamsGroup group, StreamsTargets targets
     {
         foreach (var memberId in memberIds)
         {
-            Invariant.Assert(group.Find(memberId) is not null);
-            _sessions.Forget(memberId);
-            changes.Add(StreamsRecords.DeleteMember(group.Id, memberId));
-            Invariant.Assert(group.Find(memberId) is null);
+            Delete(memberId, changes);
         }
         targets.Update(haveMembersChanged: memberIds.Count > 0, changes);
+    }
+
+    /// <summary>Removes a member without a new group epoch.</summary>
+    public void Delete(string memberId, GroupChanges changes)
+    {
+        Invariant.Assert(group.Find(memberId) is not null);
+        _sessions.Forget(memberId);
+        _offsets.Remove(memberId);
+        changes.Add(StreamsRecords.DeleteMember(group.Id, memberId));
+        Invariant.Assert(group.Find(memberId) is null);
+    }
+
+    public void RestartRebalanceTimeout(StreamsMember member)
+    {
+        _sessions.OnDone(member.Id);
+        if (group.HoldingOf(member.Id).State == MemberState.UnrevokedPartitions)
+        {
+            _sessions.Await(member.Id, host.Now.PlusMs(member.RebalanceTimeoutMs));
+        }
     }
 
     /// <summary>A member keeps its epoch and gets no task until it has closed its revoked tasks.</summary>
@@ -69,13 +97,4 @@ internal sealed class StreamsProgress(StreamsGroup group, StreamsTargets targets
 
     private void Renew(StreamsMember member) =>
         _sessions.Renew(member.Id, host.Now.PlusMs(targets.Settings.SessionTimeoutMs));
-
-    private void RestartRebalanceTimeout(StreamsMember member)
-    {
-        _sessions.OnDone(member.Id);
-        if (group.HoldingOf(member.Id).State == MemberState.UnrevokedPartitions)
-        {
-            _sessions.Await(member.Id, host.Now.PlusMs(member.RebalanceTimeoutMs));
-        }
-    }
 }

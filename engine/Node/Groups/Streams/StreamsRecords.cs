@@ -53,7 +53,7 @@ internal static class StreamsRecords
         new StreamsGroupMemberMetadataKey { GroupId = group, MemberId = member.Id },
         new StreamsGroupMemberMetadataValue
         {
-            InstanceId = null,
+            InstanceId = member.InstanceId,
             RackId = member.RackId,
             ClientId = member.ClientId,
             ClientHost = member.ClientHost,
@@ -119,6 +119,7 @@ internal static class StreamsRecords
     public static StreamsMember? Read(string memberId, StreamsGroupMemberMetadataValue? value) =>
         value is null ? null : new StreamsMember(memberId)
         {
+            InstanceId = value.InstanceId,
             ProcessId = value.ProcessId,
             Endpoint = value.UserEndpoint is { } endpoint ? (endpoint.Host, endpoint.Port) : null,
             RackId = value.RackId,

@@ -113,4 +113,5 @@ internal enum StreamsStatus
     MissingInternalTopics = 3,
     ShutdownApplication = 4,
     AssignmentDelayed = 5,
+    MissingClientTags = 6,
 }

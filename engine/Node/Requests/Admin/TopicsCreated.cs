@@ -55,7 +55,7 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
         quota.Spend(plan.PartitionCount);
         return plan.Error is { } error ? Refused(spec.Name, error)
             : draft.Access.Has(AclOperation.DescribeConfigs, AclResource.Topic, spec.Name)
-                ? Created(broker, plan, id, spec)
+                ? Created(draft.Image, broker, plan, id, spec)
             : new()
             {
                 Name = spec.Name,
@@ -67,7 +67,8 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
     }
 
     private static CreateTopicsResponseCreatableTopicResult Created(
-        BrokerValues broker, TopicCreationPlan plan, Uuid id, CreateTopicsRequestCreatableTopic spec)
+        MetadataImage image, BrokerValues broker, TopicCreationPlan plan, Uuid id,
+        CreateTopicsRequestCreatableTopic spec)
     {
         var result = new CreateTopicsResponseCreatableTopicResult
         {
@@ -83,7 +84,7 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
         {
             own[config.Name] = config.Value!;    // the last duplicate wins, as in the metadata log
         }
-        foreach (var entry in ConfigEntries.OfTopic(own, broker))
+        foreach (var entry in MetadataVersions.Listed(image, ConfigEntries.OfTopic(own, broker)))
         {
             result.Configs.Add(new CreateTopicsResponseCreatableTopicConfigs
             {

@@ -11,22 +11,25 @@ using Described = Testbed.Wire.Messages.StreamsGroupDescribeResponseDescribedGro
 namespace Testbed.Node.Requests.Groups;
 
 /// <summary>
-/// Handles StreamsGroupDescribe, version 0, which reports the topology and each member's tasks.
+/// Handles StreamsGroupDescribe, versions 0 and 1, which reports the topology and each member's tasks.
 /// </summary>
 internal sealed class StreamsGroupDescribeHandler(NodeContext node, GroupCoordinator coordinator)
     : GroupHandler<StreamsGroupDescribeRequest>
 {
+    private const sbyte NotStored = 1;    // a status of the topology description (KIP-1331)
+
     protected override void Handle(
         Exchange exchange, StreamsGroupDescribeRequest request, DeferredResponse later) =>
         new GroupDescriptions<Described>(coordinator, exchange.Access, Failed).Collect(
             request.GroupIds,
             StreamsHeartbeatRules.Obstacle(node),
-            (id, members) => Describe(id, members, exchange.Access, request.IncludeAuthorizedOperations),
+            (id, members) => Describe(id, members, exchange.Access, request),
             groups => later.Respond(new StreamsGroupDescribeResponse { Groups = groups }));
 
-    private Described Describe(string id, IGroupMembers? found, RequestAccess access, bool withOperations)
+    private Described Describe(
+        string id, IGroupMembers? found, RequestAccess access, StreamsGroupDescribeRequest request)
     {
-        if (found is not StreamsMembers { Group: var group, Layout: var layout })
+        if (found is not StreamsMembers { Group: var group, Layout: var layout } members)
         {
             return Failed(id, ErrorCode.GroupIdNotFound, $"there is no streams group '{id}'");
         }
@@ -41,9 +44,13 @@ internal sealed class StreamsGroupDescribeHandler(NodeContext node, GroupCoordin
             Topology = Describe(layout),
             GroupEpoch = group.Epoch,
             AssignmentEpoch = group.AssignmentEpoch,
-            Members = [.. group.Members.Select(member => Describe(group, member))],
-            AuthorizedOperations =
-                withOperations ? access.OperationsOn(AclResource.Group, id) : RequestAccess.NotAsked,
+            Members =
+                [.. group.Members.Select(member => Describe(group, member, members.OffsetsOf(member.Id)))],
+            AssignorName = StreamsSettings.Assignor,
+            TopologyDescriptionStatus = request.IncludeTopologyDescription ? NotStored : default,
+            AuthorizedOperations = request.IncludeAuthorizedOperations
+                ? access.OperationsOn(AclResource.Group, id)
+                : RequestAccess.NotAsked,
         };
     }
 
@@ -81,10 +88,13 @@ internal sealed class StreamsGroupDescribeHandler(NodeContext node, GroupCoordin
     }
 
     private static StreamsGroupDescribeResponseMember Describe(
-        StreamsGroup group, StreamsMember member) => new()
+        StreamsGroup group, StreamsMember member, TaskOffsets offsets) => new()
     {
         MemberId = member.Id,
         MemberEpoch = group.HoldingOf(member.Id).Epoch,
+        InstanceId = member.InstanceId,
+        TaskOffsets = offsets.Restored,
+        TaskEndOffsets = offsets.Ends,
         RackId = member.RackId,
         ClientId = member.ClientId,
         ClientHost = member.ClientHost,

@@ -7,8 +7,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Groups;
 
 /// <summary>
-/// Handles StreamsGroupHeartbeat, version 0. The threads of a Kafka Streams application use it to join their
-/// group, receive tasks, confirm revocations and leave.
+/// Handles StreamsGroupHeartbeat, versions 0 and 1. The threads of a Kafka Streams application use it to join
+/// their group, receive tasks, confirm revocations and leave.
 /// </summary>
 internal sealed class StreamsGroupHeartbeatHandler(AdminContext admin, GroupCoordinator coordinator)
     : GroupHandler<StreamsGroupHeartbeatRequest>
@@ -19,7 +19,10 @@ internal sealed class StreamsGroupHeartbeatHandler(AdminContext admin, GroupCoor
         Exchange exchange, StreamsGroupHeartbeatRequest request, DeferredResponse later)
     {
         var access = exchange.Access;
-        var beat = new StreamsHeartbeat(request, exchange.Head.ClientId ?? "", $"/{exchange.Remote.Host}");
+        var beat = new StreamsHeartbeat(request, exchange.Head.ClientId ?? "", $"/{exchange.Remote.Host}")
+        {
+            Version = exchange.Version,
+        };
         if (StreamsHeartbeatRules.Refusal(beat, admin.Node, access) is { } refusal)
         {
             later.Respond(refusal);

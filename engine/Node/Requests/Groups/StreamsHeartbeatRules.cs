@@ -41,7 +41,7 @@ internal static class StreamsHeartbeatRules
             return StreamsHeartbeat.Refusal(
                 ErrorCode.TopicAuthorizationFailed, access.Lacks(AclResource.Topic, denied));
         }
-        if ((Unsupported(beat.Request) ?? Problem(beat.Request)) is { } problem)
+        if ((Unsupported(beat) ?? Problem(beat.Request)) is { } problem)
         {
             return StreamsHeartbeat.Refusal(ErrorCode.InvalidRequest, problem);
         }
@@ -54,12 +54,14 @@ internal static class StreamsHeartbeatRules
         ? $"a topology must not use the brokers' topic {name}"
         : TopicNames.Problem(name);
 
-    /// <summary>Kafka 4.3 rejects these parts of KIP-1071 too.</summary>
-    private static string? Unsupported(StreamsGroupHeartbeatRequest request) => request switch
+    /// <summary>Rejects the parts of KIP-1071 that Kafka lacks, and for version 0 those of 4.4.</summary>
+    private static string? Unsupported(StreamsHeartbeat beat) => beat.Request switch
     {
-        { InstanceId: not null } => "streams groups have no static members (group.instance.id)" + UseClassic,
-        { TaskOffsets: not null } or { TaskEndOffsets: not null } or { WarmupTasks.Count: > 0 } =>
-            "streams groups have no warm-up tasks and take no task offsets" + UseClassic,
+        { InstanceId: not null } when beat.Version == 0 =>
+            "static members (group.instance.id) need Kafka Streams 4.4, or group.protocol=classic",
+        { TaskOffsets: not null } or { TaskEndOffsets: not null } when beat.Version == 0 =>
+            "task offsets need version 1 of StreamsGroupHeartbeat",
+        { WarmupTasks.Count: > 0 } => "streams groups have no warm-up tasks" + UseClassic,
         { Topology.Subtopologies: var all } when all.Exists(static it => it.SourceTopicRegex.Count > 0
             || it.CopartitionGroups.Exists(static group => group.SourceTopicRegex.Count > 0)) =>
             "streams groups cannot select source topics by a pattern" + UseClassic,
@@ -69,7 +71,9 @@ internal static class StreamsHeartbeatRules
     private static string? Problem(StreamsGroupHeartbeatRequest request) =>
         IsBlank(request.GroupId) || IsBlank(request.MemberId) || IsBlank(request.RackId)
             ? "GroupId, MemberId and RackId must not be blank"
+        : IsBlank(request.InstanceId) ? "InstanceId must not be blank"
         : request.MemberEpoch < HeartbeatCommand.Leaves
+            && request is not { MemberEpoch: HeartbeatCommand.LeavesTemporarily, InstanceId: not null }
             ? $"MemberEpoch is {request.MemberEpoch}; it must be -1 or greater"
         : request.MemberEpoch == HeartbeatCommand.Joins ? ProblemOfJoin(request)
         : request.Topology is not null ? "Topology must be null unless the member joins"

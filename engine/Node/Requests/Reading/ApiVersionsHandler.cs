@@ -1,4 +1,5 @@
 using Testbed.Node.Controller;
+using Testbed.Node.Metadata;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -63,11 +64,11 @@ public sealed class ApiVersionsHandler(NodeContext node, ServedApis served) : IR
             return new ApiVersionsResponse { ErrorCode = identityError };
         }
         var response = new ApiVersionsResponse();
-        foreach (var api in served.Entries)
+        foreach (var api in served.AdvertisedAt(MetadataVersions.LevelOf(node.Image)))
         {
             response.ApiKeys.Add(Range(api));
         }
-        AddFeatures(response, version);
+        AddFeatures(response, version, KafkaControllers.HighestLevelFor(request, node.Image));
         return response;
     }
 
@@ -89,7 +90,7 @@ public sealed class ApiVersionsHandler(NodeContext node, ServedApis served) : IR
         return isThisNode ? null : ErrorCode.RebootstrapRequired;
     }
 
-    private void AddFeatures(ApiVersionsResponse response, short version)
+    private void AddFeatures(ApiVersionsResponse response, short version, short metadataVersionMax)
     {
         foreach (var feature in Features.Supported)
         {
@@ -99,7 +100,8 @@ public sealed class ApiVersionsHandler(NodeContext node, ServedApis served) : IR
                 {
                     Name = feature.Name,
                     MinVersion = feature.Lowest,
-                    MaxVersion = feature.Highest,
+                    MaxVersion =
+                        feature.Name == Features.MetadataVersion ? metadataVersionMax : feature.Highest,
                 });
             }
         }

@@ -68,7 +68,7 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
             return result;
         }
         var keys = resource.ConfigurationKeys?.ToHashSet(StringComparer.Ordinal);
-        foreach (var entry in entries)
+        foreach (var entry in MetadataVersions.Listed(node.Image, entries))
         {
             allowance.OnDescribed(1);    // an entry that the keys leave out has taken its time too
 

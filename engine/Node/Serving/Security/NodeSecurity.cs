@@ -29,7 +29,10 @@ internal sealed class NodeSecurity : IMetadataWatcher
         (_node, _provider) = (node, provider);
         var settings = node.Settings.Security;
         Authorizer = !settings.HasAuthorizer ? null : new Authorizer(
-            settings, () => _startImage is null ? Users.AccessControlEntries : null, node.Shard.Trace);
+            settings, () => _startImage is null ? Users.AccessControlEntries : null, node.Shard.Trace)
+        {
+            GrantsRanges = () => MetadataVersions.LevelOf(node.Image) >= MetadataVersions.WithAddressRanges,
+        };
         Tokens = new DelegationTokens(node.Shard, node.Settings.Values);
         (ToBrokers, ToControllers) = (Outgoing(settings.InterBroker), Outgoing(settings.Controller));
         _configured = OwnConfig;

@@ -62,6 +62,14 @@ internal sealed class SaslDeclarations(SettingList list)
         .Int("sasl.oauthbearer.clock.skew.seconds", 30).PerListener()
         .Text("Difference between the clocks of the broker and of the issuer that is tolerated, in seconds.");
 
+    public Setting<bool> OauthbearerAllowUnverifiedAudience { get; } = list
+        .Boolean("sasl.oauthbearer.allow.unverified.audience", false).PerListener().SinceKafka44()
+        .Text("Accepts an OAuth token for any audience if sasl.oauthbearer.expected.audience is empty.");
+
+    public Setting<bool> OauthbearerAllowUnverifiedIssuer { get; } = list
+        .Boolean("sasl.oauthbearer.allow.unverified.issuer", false).PerListener().SinceKafka44()
+        .Text("Lets a node start without sasl.oauthbearer.expected.issuer, and without a warning.");
+
     public Setting<string[]> OauthbearerExpectedAudience { get; } = list
         .List("sasl.oauthbearer.expected.audience", "").PerListener()
         .Text("Audiences of which an OAuth token must name at least one.");

@@ -52,6 +52,10 @@ internal sealed class StreamsDeclarations(SettingList list)
         .Int("group.streams.num.standby.replicas", 0).AtLeast(0)
         .Text("Number of standby copies of each state store in a streams group.");
 
+    public Setting<string[]> RackAwareTags { get; } = list
+        .List("group.streams.rack.aware.assignment.tags", "").SinceKafka44()
+        .Text("Default of streams.rack.aware.assignment.tags for groups.");
+
     public Setting<int> SessionTimeoutMs { get; } = list
         .Int("group.streams.session.timeout.ms", 45_000).AtLeast(1)
         .Text("A member of a streams group that sends no heartbeat for this time, in milliseconds, is "

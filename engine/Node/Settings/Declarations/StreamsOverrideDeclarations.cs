@@ -9,6 +9,10 @@ internal sealed class StreamsOverrideDeclarations(SettingList list)
         .Text("Shortest time between two computations of this streams group's assignment, in "
             + "milliseconds.");
 
+    public Setting<string?> AssignorName { get; } = list
+        .String("streams.assignor.name").Allows("sticky").SinceKafka44()
+        .Text("Assignor of this streams group's tasks.");
+
     public Setting<int> HeartbeatIntervalMs { get; } = list
         .Int("streams.heartbeat.interval.ms", 5_000).AtLeast(1)
         .Inherits("group.streams.heartbeat.interval.ms")
@@ -23,6 +27,12 @@ internal sealed class StreamsOverrideDeclarations(SettingList list)
     public Setting<int> NumStandbyReplicas { get; } = list
         .Int("streams.num.standby.replicas", 0).AtLeast(0).Inherits("group.streams.num.standby.replicas")
         .Text("Number of standby copies of each state store in this streams group.");
+
+    public Setting<string[]> RackAwareTags { get; } = list
+        .List("streams.rack.aware.assignment.tags", "").Inherits("group.streams.rack.aware.assignment.tags")
+        .SinceKafka44()
+        .Text("Client tags whose absence is reported to a member. As in Kafka, the sticky assignor does not "
+            + "place tasks by them.");
 
     public Setting<int> SessionTimeoutMs { get; } = list
         .Int("streams.session.timeout.ms", 45_000).AtLeast(1).Inherits("group.streams.session.timeout.ms")

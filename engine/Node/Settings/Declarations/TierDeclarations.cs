@@ -53,6 +53,12 @@ internal sealed class TierDeclarations(SettingList list)
     public Setting<long> LocalRetentionMs { get; } = list.Long("log.local.retention.ms", -2).AtLeast(-2)
         .Dynamic().Text("Default of local.retention.ms for topics.");
 
+    public Setting<long> CopyLagBytes { get; } = list.Long("log.remote.copy.lag.bytes", -1).AtLeast(-1)
+        .Dynamic().SinceKafka44().Text("Default of remote.copy.lag.bytes for topics.");
+
+    public Setting<long> CopyLagMs { get; } = list.Long("log.remote.copy.lag.ms", 0).AtLeast(-1)
+        .Dynamic().SinceKafka44().Text("Default of remote.copy.lag.ms for topics.");
+
     public Setting<int> CopierCount { get; } = list.Int("remote.log.manager.copier.thread.pool.size", 10)
         .AtLeast(1).Dynamic()
         .Text("Most partitions whose segments are copied to remote storage at the same time.");

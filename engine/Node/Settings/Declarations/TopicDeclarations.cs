@@ -112,6 +112,16 @@ internal sealed class TopicDeclarations(SettingList list)
     public Setting<bool> Preallocate { get; } = list.Boolean("preallocate", false).Inherits("log.preallocate")
         .Text("Reserves the space on disk when a segment is created.");
 
+    public Setting<long> RemoteCopyLagBytes { get; } = list.Long("remote.copy.lag.bytes", -1).AtLeast(-1)
+        .Inherits(Setting.Tier.CopyLagBytes.Name).SinceKafka44()
+        .Text("A closed segment is uploaded once this many bytes follow it, or after remote.copy.lag.ms. "
+            + "-1 means local.retention.bytes.");
+
+    public Setting<long> RemoteCopyLagMs { get; } = list.Long("remote.copy.lag.ms", 0).AtLeast(-1)
+        .Inherits(Setting.Tier.CopyLagMs.Name).SinceKafka44()
+        .Text("A closed segment is uploaded once its newest record has this age in milliseconds, or after "
+            + "remote.copy.lag.bytes. 0 means at once, and -1 means local.retention.ms.");
+
     public Setting<bool> RemoteLogCopyDisable { get; } = list.Boolean("remote.log.copy.disable", false)
         .Text("Copies no more records to remote storage. Records that are there can still be read.");
 

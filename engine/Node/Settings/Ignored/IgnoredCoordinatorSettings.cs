@@ -39,6 +39,10 @@ internal static class IgnoredCoordinatorSettings
             .Text("Largest write buffer that the group coordinator keeps for reuse.");
         list.Int("group.coordinator.threads", 4).AtLeast(1)
             .Text("Number of threads of the group coordinator.");
+        list.List("group.streams.assignors", "sticky").SinceKafka44()
+            .Text("Assignors that streams groups can use.");
+        list.Class("group.streams.topology.description.plugin.class").SinceKafka44()
+            .Text("Java class that stores the topology descriptions of streams groups.");
         list.Int("offsets.load.buffer.size", 5_242_880).AtLeast(1)
             .Text("Bytes that are read at a time when the coordinator loads groups and offsets.");
         list.Int("offsets.topic.compression.codec", 0)

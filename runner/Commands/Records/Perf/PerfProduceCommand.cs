@@ -58,7 +58,8 @@ internal sealed class PerfProduceCommand(Output output)
     {
         var target = _settings.Target(_client, parsed);
         var options = ProducerSettings.Readers.Apply(new ProducerOptions(), target.Settings);
-        var (topic, values) = (parsed.GetRequiredValue(_topic), _payload.Values(parsed));
+        var topic = parsed.GetRequiredValue(_topic);
+        var records = _payload.Records(parsed, topic);
         await using var session = new ClientSession(target, allowTopicCreation: true);
         var producer = await session.OpenProducer(options, topic, cancel);
         await Send(parsed.GetValue(_warmUp)!.Value);
@@ -70,8 +71,7 @@ internal sealed class PerfProduceCommand(Output output)
 
         async Task<ProducerLoad> Send(long count)
         {
-            var sender =
-                new ProducerLoad(topic, values, parsed.GetValue(_rate) is > 0 and var rate ? rate : null);
+            var sender = new ProducerLoad(records, parsed.GetValue(_rate) is > 0 and var rate ? rate : null);
             var running = session.Run(
                 client => sender.Run(client.Shard, producer, count, cancel), CancellationToken.None);
             await new ProgressLine(output).ShowDuring(running, () =>

@@ -10,11 +10,9 @@ namespace Testbed.Runner;
 /// Sends records as fast as allowed, and measures them. At a fixed rate a latency counts from the time when
 /// the record was due, so that a stall also shows in the records that it held back.
 /// </summary>
-/// <param name="topic">The topic to write to.</param>
-/// <param name="values">Gives the value of each record.</param>
+/// <param name="records">Gives each record.</param>
 /// <param name="perSecond">The rate; null for no limit.</param>
-internal sealed class ProducerLoad(string topic, Func<ReadOnlyMemory<byte>> values, double? perSecond)
-    : IProduceListener
+internal sealed class ProducerLoad(Func<ProducerRecord> records, double? perSecond) : IProduceListener
 {
     /// <summary>The records after which the event loop gets a turn to read responses.</summary>
     private const int RecordsPerTurn = 256;
@@ -51,9 +49,9 @@ internal sealed class ProducerLoad(string topic, Func<ReadOnlyMemory<byte>> valu
             }
             else
             {
-                var value = values();
-                (_sentCount, _sentBytes) = (sent + 1, _sentBytes + value.Length);
-                producer.Send(new ProducerRecord(topic, null, value), this, due.Ticks);
+                var record = records();
+                (_sentCount, _sentBytes) = (sent + 1, _sentBytes + record.Value!.Value.Length);
+                producer.Send(record, this, due.Ticks);
                 if (++sent % RecordsPerTurn == 0)
                 {
                     await shard.Delay(0);

@@ -14,6 +14,8 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 internal sealed class StreamsContract(string id, CoordinatorTerm term)
 {
+    private const int AwayEpoch = -2;
+
     private readonly Dictionary<string, (Instant Session, Instant Revocation)> _ends =
         new(StringComparer.Ordinal);
     private Instant _delayEnd;
@@ -52,7 +54,17 @@ internal sealed class StreamsContract(string id, CoordinatorTerm term)
             (IsShuttingDown, _delayEnd) = (false, term.Now.PlusMs(World.Own("initial.rebalance.delay.ms")));
         }
         IsShuttingDown |= request.ShutdownApplication;
-        var known = State.Find(request.MemberId);
+        var known = TakeOver(request) ?? State.Find(request.MemberId);
+        if (request.MemberEpoch == AwayEpoch)
+        {
+            var had = known!.Holding;
+            var kept =
+                had.Assigned.SetItems(had.Assigned.Keys.Select(static it => KeyValuePair.Create(it, 0)));
+            had = new(AwayEpoch, had.PreviousEpoch, MemberState.Stable, kept, kept.Clear());
+            Put(known with { Holding = had });
+            _ends[request.MemberId] = (_ends[request.MemberId].Session, Instant.Never);
+            return;
+        }
         if (request.MemberEpoch < 0)
         {
             Remove([known!], live);
@@ -62,7 +74,7 @@ internal sealed class StreamsContract(string id, CoordinatorTerm term)
         var member = known ?? new(new(request.MemberId), new(0, 0, MemberState.Stable, none, none), []);
         member = member with { Profile = Updated(member.Profile, request, reply) };
         Put(member);
-        Update(hasChanged: member.Text != known?.Text, live);
+        Update(hasChanged: known is null || InputOf(member.Profile) != InputOf(known.Profile), live);
         member = State.Find(request.MemberId)!;
         var next = member with { Holding = Reconciled(member, StreamsAdmission.OwnedIn(request)) };
         Put(next);
@@ -74,6 +86,31 @@ internal sealed class StreamsContract(string id, CoordinatorTerm term)
         State = State! with { Members = State.Members.RemoveRange(members) };
         Update(hasChanged: members.Count > 0, live);
     }
+
+    /// <summary>
+    /// Renames an absent static member to the joining one. Returns null for other requests.
+    /// </summary>
+    private ThreadSnapshot? TakeOver(StreamsGroupHeartbeatRequest join)
+    {
+        if (join.MemberEpoch != 0
+            || State!.FindInstance(join.InstanceId) is not { Holding.Epoch: AwayEpoch } old)
+        {
+            return null;
+        }
+        term.Mark("streams-instance-returned");
+        State = State with { Members = State.Members.Remove(old) };
+        var holding = old.Holding with { Epoch = 0, PreviousEpoch = 0 };
+        var hasMoved = join.ProcessId is { } process && process != old.Profile.ProcessId;
+        return new(
+            old.Profile with { Id = join.MemberId, Endpoint = null },
+            hasMoved ? holding with { Assigned = holding.Assigned.Clear() } : holding,
+            old.Target);
+    }
+
+    /// <summary>The fields of a member whose change increments the group epoch.</summary>
+    private static string InputOf(StreamsMember it) => ThreadSnapshot.TextOf(it.InstanceId is null
+        ? it
+        : it with { ClientId = "", ClientHost = "", Endpoint = null, RebalanceTimeoutMs = 0 });
 
     private void Update(bool hasChanged, StreamsSnapshot live)
     {
@@ -141,6 +178,7 @@ internal sealed class StreamsContract(string id, CoordinatorTerm term)
         ClientId = reply.ClientId,
         ClientHost = reply.Host,
         ProcessId = sent.ProcessId ?? old.ProcessId,
+        InstanceId = sent.InstanceId ?? old.InstanceId,
         RackId = sent.RackId ?? old.RackId,
         Endpoint = sent.UserEndpoint is null
             ? old.Endpoint

@@ -86,7 +86,7 @@ internal sealed class StreamsModel : ICommittingGroup
 
     private void Beat(StreamsGroupHeartbeatRequest request, ExpectedReply reply)
     {
-        if (_admission.ErrorOf(request, _isVacant) is not ErrorCode.None and var error)
+        if (_admission.ErrorOf(request, reply.Version, _isVacant) is not ErrorCode.None and var error)
         {
             reply.Expect(error);
             return;
@@ -97,7 +97,7 @@ internal sealed class StreamsModel : ICommittingGroup
         Term.Require(ModelGroup.Contract, isAccepted, $"a valid heartbeat gets {told}");
         StreamsPromises.CheckGrants(Term, before, live);
         _group.Beat(request, reply, live);
-        reply.ExpectCommitted(_replies.ToHeartbeat(request, before.Find(request.MemberId)));
+        reply.ExpectCommitted(_replies.ToHeartbeat(request, reply.Version, before.Find(request.MemberId)));
         CheckTimer();
     }
 

@@ -21,7 +21,9 @@ internal static class StreamsPromises
         foreach (var member in after.Members)
         {
             var (id, process) = (member.Profile.Id, member.Profile.ProcessId);
-            foreach (var task in member.Held.Except(before.Find(id)?.Held ?? []))
+            var former = before.Find(id) ?? before.FindInstance(member.Profile.InstanceId);
+            var isSame = former?.Profile.Id == id || former?.Profile.ProcessId == process;
+            foreach (var task in member.Held.Except(isSame ? former!.Held : []))
             {
                 var owners = after.Members.Count(it => it.Held.Contains(task.Active));
                 term.Require(OneOwner, owners <= 1, $"{id} gets {task}, which another member still runs");

@@ -25,13 +25,14 @@ internal sealed class StreamsReplies(StreamsContract group, CoordinatorTerm term
         Tasks(told.ActiveTasks, told.StandbyTasks, static it => (it.SubtopologyId, it.Partitions));
 
     public Action<StreamsGroupHeartbeatResponse> ToHeartbeat(
-        StreamsGroupHeartbeatRequest request, ThreadSnapshot? before)
+        StreamsGroupHeartbeatRequest request, short version, ThreadSnapshot? before)
     {
         var (state, world) = (group.State!, group.World);
-        if (state.Find(request.MemberId) is not { } member)
+        if (state.Find(request.MemberId) is not { Holding.Epoch: >= 0 } member)
         {
-            return told =>
-                term.Same(Promise, "the member", (request.MemberId, -1), (told.MemberId, told.MemberEpoch));
+            return told => term.Same(
+                Promise, "the member", (request.MemberId, request.MemberEpoch), (
+                    told.MemberId, told.MemberEpoch));
         }
         var head = (request.MemberId, member.Holding.Epoch, (int)world.Bounded("heartbeat.interval.ms"));
         var tasks = member.Holding.Assigned.Keys.ToList();
@@ -43,6 +44,9 @@ internal sealed class StreamsReplies(StreamsContract group, CoordinatorTerm term
             state.AssignmentEpoch < state.Epoch ? StreamsStatus.AssignmentDelayed : null,
             world.Obstacle,
             group.IsShuttingDown ? StreamsStatus.ShutdownApplication : null,
+            version > 0 && world.RequiredTag is [_, ..] tag && !member.Profile.Tags.Any(it => it.Key == tag)
+                ? StreamsStatus.MissingClientTags
+                : null,
         ];
         var endpoints = EndpointsOf(state, world);
         return told =>
@@ -131,6 +135,7 @@ internal sealed class StreamsReplies(StreamsContract group, CoordinatorTerm term
             Tags = [.. told.ClientTags.Select(static it => (it.Key, it.Value))],
             ClientId = told.ClientId,
             ClientHost = told.ClientHost,
+            InstanceId = told.InstanceId,
             RackId = told.RackId,
             Endpoint = told.UserEndpoint is { } at ? (at.Host, at.Port) : null,
             ProcessId = told.ProcessId,

@@ -31,4 +31,7 @@ internal sealed record StreamsSnapshot(
         Members.SequenceEqual(other.Members) && (this with { Members = other.Members }) == other;
 
     public ThreadSnapshot? Find(string? memberId) => Members.Find(it => it.Profile.Id == memberId);
+
+    public ThreadSnapshot? FindInstance(string? instanceId) =>
+        instanceId is null ? null : Members.Find(it => it.Profile.InstanceId == instanceId);
 }

@@ -54,6 +54,10 @@ internal sealed class StreamsWorld
         Obstacle is null ? _topology.Epoch : -1,
         $"{StandbyReplicas}");
 
+    /// <summary>The members of a plan require at most one tag.</summary>
+    public string? RequiredTag => _term.Image.Configs(new(ConfigResourceType.Group, _group))
+        .GetValueOrDefault("streams.rack.aware.assignment.tags");
+
     public long Own(string name) => Override(name) ?? Setting(name);
 
     /// <summary>The bounds do not apply to a default that the operator has given.</summary>

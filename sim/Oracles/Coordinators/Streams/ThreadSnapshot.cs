@@ -18,7 +18,7 @@ internal sealed record ThreadSnapshot(
 
     public static string TextOf(StreamsMember it) => $"{it.Id} ({it.ProcessId} {it.Endpoint} {it.RackId} "
         + $"{it.ClientId} {it.ClientHost} {it.RebalanceTimeoutMs} {it.TopologyEpoch} "
-        + $"{string.Concat(it.Tags)})";
+        + $"{string.Concat(it.Tags)}{it.InstanceId})";
 
     /// <summary>Only active tasks have an assignment epoch.</summary>
     private static string TextOf(ImmutableSortedDictionary<StreamsTask, int> tasks) =>

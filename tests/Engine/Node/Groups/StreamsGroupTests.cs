@@ -114,6 +114,34 @@ public sealed class StreamsGroupTests
         Assert.Equal([false, true], classic.Select(static it => it.Value is null));
     }
 
+    [Fact]
+    public void A_static_member_returns_to_its_tasks_without_a_new_epoch()
+    {
+        _bench.Topics.Put("t", 2);
+        Static("a", epoch: 0);
+        _bench.PassMs(3_000);
+        var epoch = Static("a", epoch: 0).MemberEpoch;
+        Assert.Equal(ErrorCode.UnreleasedInstanceId, Static("b", epoch: 0).ErrorCode);
+        Assert.Equal(-2, Static("a", epoch: -2).MemberEpoch);
+
+        var told = Static("b", epoch: 0);
+
+        Assert.Equal([0, 1], told.ActiveTasks!.Single().Partitions);
+        Assert.Equal((epoch, epoch), (told.MemberEpoch, Members.Group.Epoch));
+        Assert.Equal(ErrorCode.FencedInstanceId, Static("a", epoch).ErrorCode);
+        Assert.Equal(7, Assert.Single(Members.OffsetsOf("b").Restored).Offset);
+        Assert.Empty(Members.OffsetsOf("a").Restored);
+    }
+
+    private StreamsGroupHeartbeatResponse Static(string member, int epoch)
+    {
+        var request = JoinOf(member, host: null);
+        (request.InstanceId, request.ProcessId, request.MemberEpoch) = ("instance", "process", epoch);
+        request.TaskOffsets =
+            [new() { SubtopologyId = "0", Offset = 7 }, new() { SubtopologyId = "unknown" }];
+        return Send(request, version: 1);
+    }
+
     private void Settle(int partitions, params string[] members)
     {
         _bench.Topics.Put("t", partitions);
@@ -122,18 +150,22 @@ public sealed class StreamsGroupTests
         Assert.All(members, it => Assert.Empty(Join(it).Status!));
     }
 
-    private StreamsGroupHeartbeatResponse Join(string member, string? host = null)
+    private StreamsGroupHeartbeatResponse Join(string member, string? host = null) =>
+        Send(JoinOf(member, host), version: 0);
+
+    private static StreamsGroupHeartbeatRequest JoinOf(string member, string? host) => new()
+    {
+        GroupId = Id,
+        MemberId = member,
+        ProcessId = member,
+        UserEndpoint = host is null ? null : new() { Host = host, Port = 80 },
+        Topology = new() { Subtopologies = [new() { SubtopologyId = "0", SourceTopics = ["t"] }] },
+    };
+
+    private StreamsGroupHeartbeatResponse Send(StreamsGroupHeartbeatRequest request, short version)
     {
         var heard = new Heard<StreamsGroupHeartbeatResponse>();
-        var request = new StreamsGroupHeartbeatRequest
-        {
-            GroupId = Id,
-            MemberId = member,
-            ProcessId = member,
-            UserEndpoint = host is null ? null : new() { Host = host, Port = 80 },
-            Topology = new() { Subtopologies = [new() { SubtopologyId = "0", SourceTopics = ["t"] }] },
-        };
-        _bench.Groups.Streams.Heartbeat(new(request, "c", "/h"), heard.Hear);
+        _bench.Groups.Streams.Heartbeat(new(request, "c", "/h") { Version = version }, heard.Hear);
         return heard.Answer!;
     }
 }

@@ -45,6 +45,9 @@ public sealed class SecuritySettingsTests
     [InlineData(
         "asks for signed tokens", OAuth, Unsigned + ";", "sasl.server.callback.handler.class="
             + "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler")]
+    [InlineData(
+        "set sasl.oauthbearer.expected.issuer",
+        OAuth, "sasl.oauthbearer.jwks.endpoint.url=file:k", "sasl.oauthbearer.allow.unverified.issuer=false")]
     [InlineData("write User:a", Authorizer, "super.users=a")]
     public void A_mistake_is_an_error_that_names_the_fix(string expected, params string[] lines)
     {
