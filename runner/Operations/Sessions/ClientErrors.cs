@@ -53,8 +53,9 @@ internal static class ClientErrors
         {
             return ErrorAdvice.Of(error) is { } alone ? $"{error.KafkaName()}: {alone}" : error.KafkaName();
         }
-        // For invalid topic names and timeouts, the broker's message needs no further advice.
+        // For invalid topic names, timeouts and missing levels, the broker's message needs no further advice.
         var helps = error is ErrorCode.InvalidTopicException or ErrorCode.RequestTimedOut
+            || message.Contains("testbed features upgrade", StringComparison.Ordinal)
             ? null
             : ErrorAdvice.Of(error);
         return helps is null ? $"{error.KafkaName()}: {message}"

@@ -17,7 +17,7 @@ internal static class TierPromiseRows
             "TierOracles, RemoteRetention"),
         PromiseRow.Oracle(
             TierOracles.Tidy,
-            "After the faults, closed segments move to the store, and each object there has an owner.",
+            "Segments move to the store after their lag and the faults, and each object there has an owner.",
             "TierOracles"),
         PromiseRow.Oracle(
             StoreIsGuarded.PromiseId,

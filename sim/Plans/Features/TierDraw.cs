@@ -73,24 +73,21 @@ internal static class TierDraw
             : plan;
     }
 
-    /// <summary>Gives the tiered topics lags that are below each retention that plans give.</summary>
+    /// <summary>A lag is a number only below a local limit, because clients lower the other limits.</summary>
     public static Plan DelayUploads(Plan plan, Prng random)
     {
         var topics = plan.Topics.Select(it => !it.IsTiered ? it : it with
         {
             Configs = it.Configs
-                .SetItem(Topic.RemoteCopyLagMs.Name, Lag(it, Topic.LocalRetentionMs, Topic.RetentionMs))
-                .SetItem(
-                    Topic.RemoteCopyLagBytes.Name, Lag(it, Topic.LocalRetentionBytes, Topic.RetentionBytes)),
+                .SetItem(Topic.RemoteCopyLagMs.Name, Lag(it, Topic.LocalRetentionMs))
+                .SetItem(Topic.RemoteCopyLagBytes.Name, Lag(it, Topic.LocalRetentionBytes)),
         });
         return plan.HasStore ? plan with { Topics = [.. topics] } : plan;
 
-        string Lag(TopicPlan topic, params Setting<long>[] limits)
-        {
-            var most =
-                limits.Select(it => topic.Number(it.Name) is >= 0 and < 200 and var own ? own : 200).Min();
-            return random.Chance(1, 2) ? "-1" : $"{random.Between(most / 2, most)}";
-        }
+        string Lag(TopicPlan topic, Setting<long> local) =>
+            topic.Number(local.Name) is long most and > 0 && random.Chance(2, 3)
+                ? $"{random.Between(most / 2, most)}"
+                : "-1";
     }
 
     /// <summary>A churned topic has no history that depends on its policy.</summary>

@@ -158,8 +158,9 @@ internal static class AclRequests
                 : AclIndex.HasRange(acl) ? null
                 : NoRange;
         }
-        return AclIndex.DeniesNoHost(acl) ? NoSuchHost : lack is null
-            && acl.Host.Length == 0 ? NoRange : null;
+        return AclIndex.DeniesNoHost(acl) ? NoSuchHost
+            : lack is null && acl.Host.Length == 0 ? NoRange
+            : null;
     }
 
     private static DescribeAclsResponseResource Described(List<AccessControlEntryRecord> acls) => new()

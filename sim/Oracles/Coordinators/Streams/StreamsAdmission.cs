@@ -73,6 +73,7 @@ internal sealed class StreamsAdmission(StreamsContract group, CoordinatorTerm te
     {
         var (owned, world) = (OwnedIn(request), group.World);
         var hasMissedResponse = request.MemberEpoch == member.Holding.PreviousEpoch
+            && member.Holding.Epoch > 0
             && owned?.Except(member.Holding.Assigned.Keys).Any() == false;
         var hasUnknown = owned?.Except(member.Held).Any(it => !world.Tasks.Contains(it.Active)) == true;
         return request.MemberEpoch != member.Holding.Epoch && !hasMissedResponse ? ErrorCode.FencedMemberEpoch
