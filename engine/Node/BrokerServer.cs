@@ -43,6 +43,8 @@ internal sealed class BrokerServer(NodeContext node)
 
     public int ShareSessionCount => _parts?.Shares.Sessions.Count ?? 0;
 
+    public IEnumerable<(string, long)> WaitingLetters => _parts?.Shares.Sessions.WaitingLetters ?? [];
+
     public IEnumerable<(ShareKey, ShareState)> Shares => _parts?.Shares.Coordinator.States ?? [];
 
     /// <summary>The reason why the broker does not serve its partitions; null if it does.</summary>

@@ -106,6 +106,7 @@ public sealed class Node
         Groups = isComplete && _broker is not null ? [.. _broker.Groups.Select(GroupStatus.Of)] : [],
         Troubles = [.. _context.Troubles, .. _broker?.Troubles ?? []],
         ShareSessionCount = _broker?.ShareSessionCount ?? 0,
+        WaitingLetters = [.. _broker?.WaitingLetters ?? []],
         Shares = isComplete && _broker is not null ? [.. _broker.Shares] : [],
     };
 

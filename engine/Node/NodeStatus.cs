@@ -50,6 +50,9 @@ public sealed record NodeStatus
 
     internal int ShareSessionCount { get; init; }
 
+    /// <summary>The share groups whose records wait here for their dead-letter topics.</summary>
+    internal IReadOnlyList<(string Group, long Count)> WaitingLetters { get; init; } = [];
+
     /// <summary>The share partitions whose state this broker stores.</summary>
     internal IReadOnlyList<(ShareKey Key, ShareState State)> Shares { get; init; } = [];
 }

@@ -77,6 +77,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has found a damaged object in its store. testbed health names it."
+      - alert: TestbedDeadLettersBlocked
+        expr: testbed_problem{kind="dead-letters-blocked"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A share group cannot write to its dead-letter topic on {{ $labels.instance }}. Run testbed health."
       - alert: TestbedDiskFull
         expr: testbed_problem{kind="disk-full"} > 0
         labels: {severity: critical}

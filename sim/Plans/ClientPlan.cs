@@ -36,6 +36,7 @@ namespace Testbed.Sim.Plans;
 [JsonDerivedType(typeof(ShareMemberPlan), "share-member")]
 [JsonDerivedType(typeof(CarelessShareMemberPlan), "careless-share-member")]
 [JsonDerivedType(typeof(ShareAdminPlan), "share-admin")]
+[JsonDerivedType(typeof(DeadLetterAdminPlan), "dead-letter-admin")]
 [JsonDerivedType(typeof(TenantPlan), "tenant")]
 public abstract record ClientPlan
 {

@@ -18,7 +18,7 @@ internal static class EngineAreas
         ("quorum", ["Node/Quorum", "Node/Requests/Quorum"]),
         ("shares", [
             "Node/Shares", "Node/ShareLeaders", "Node/Groups/Share", "Node/Coordinators/Shares",
-            "Node/Requests/Shares",
+            "Node/Requests/Shares", "Node/DeadLetters",
         ]),
         ("streams", ["Node/Groups/Streams"]),
         ("groups", ["Node/Groups", "Node/Coordinators", "Node/Requests/Groups"]),

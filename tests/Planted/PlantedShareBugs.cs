@@ -105,5 +105,31 @@ internal static class PlantedShareBugs
                 "_table.Apply(key, value);",
                 "(value is null ? NewTable() : _table).Apply(key, value);"),
         ]),
+
+        // A new leader archives the records that its predecessor has not written to the dead-letter topic.
+        new("dead-letter-not-resumed", ["share-dead-letter"], [
+            new(
+                Core,
+                "_ranges[i] = range with { IsRejected = range.DeliveryCount < terms.DeliveryLimit };",
+                "_ranges[i] = Changed(range, DeliveryState.Archived);\nArchivingCount -= range.Count;"),
+        ]),
+
+        // Dead letters are produced with acks=1, so the crash of their leader can lose them.
+        new("dead-letter-not-replicated", ["share-dead-letter"], [
+            new("engine/Node/DeadLetters/DeadLetterProducer.cs", "Acks = -1", "Acks = 1"),
+        ]),
+
+        // The letters that do not fit into the batch count as written.
+        new("dead-letter-rest-dropped", ["share-dead-letter"], [
+            new(
+                "engine/Node/DeadLetters/DeadLetterWriter.cs",
+                "job.DoneCount = batch.Count;",
+                "job.DoneCount = job.Letters.Count;"),
+        ]),
+
+        // A letter gets the key and the value of an earlier record in its batch.
+        new("dead-letter-of-a-neighbour", ["share-dead-letter"], [
+            new("engine/Node/DeadLetters/DeadLetterBatch.cs", "NextOffset == offset", "NextOffset >= offset"),
+        ]),
     ];
 }

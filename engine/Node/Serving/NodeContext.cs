@@ -73,9 +73,14 @@ public sealed class NodeContext
     /// <summary>Lists the troubles that only the node's host sees, such as those of keystores.</summary>
     internal Func<IEnumerable<NodeTrouble>> HostTroubles { get; set; } = static () => [];
 
+    internal Func<IEnumerable<NodeTrouble>> ShareTroubles { get; set; } = static () => [];
+
     /// <summary>All troubles except those of replicas that are not open.</summary>
     internal IEnumerable<NodeTrouble> Troubles =>
-        [.. NodeTrouble.OfDisks(Directories), .. HostTroubles(), .. Tasks.List(), .. TierTroubles.Of(Tiers)];
+    [
+        .. NodeTrouble.OfDisks(Directories), .. HostTroubles(), .. Tasks.List(), .. TierTroubles.Of(Tiers),
+        .. ShareTroubles(),
+    ];
 
     /// <summary>The node-wide values and callbacks that the partitions use.</summary>
     public ReplicaIdentity Self { get; }

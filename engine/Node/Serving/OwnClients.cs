@@ -21,9 +21,13 @@ internal static class OwnClients
     /// <summary>The lag of a share group needs the high watermark, which only consumers get.</summary>
     public const string ShareLag = "shares";
 
+    /// <summary>The leader of a share partition writes to the group's dead-letter topic.</summary>
+    public const string DeadLetters = "dead-letters";
+
     /// <summary>The client id alone is not enough, because any client can send it.</summary>
     public static bool HaveSent(in RequestAccess access, IRequest request, MetadataImage image) =>
         ((HasPurpose(access.ClientId, Registry) && IsForRegistry(request, image))
+            || (HasPurpose(access.ClientId, DeadLetters) && request is ProduceRequest)
             || (HasPurpose(access.ClientId, ShareLag) && request is ListOffsetsRequest))
         && access.Has(AclOperation.ClusterAction, AclResource.Cluster);
 

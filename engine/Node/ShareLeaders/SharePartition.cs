@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Node.DeadLetters;
 using Testbed.Node.Replication;
 using Testbed.Node.Shares;
 using Testbed.Node.Tiers;
@@ -10,14 +11,14 @@ namespace Testbed.Node.ShareLeaders;
 
 /// <summary>
 /// Runs a <see cref="SharePartitionCore"/> while this node leads the partition in one epoch. Loads and stores
-/// the state with one call at a time, expires locks, and wakes waiting fetches.
+/// the state with one call at a time, expires locks, passes dead letters on, and wakes waiting fetches.
 /// </summary>
 /// <remarks>
 /// <code>
 /// Loading    -> Verifying    the state is read
 /// Verifying  -> Delivering   the last read began after the last call of Verify
 /// Delivering -> Verifying    a session adds the partition, maybe after an operator has reset the group
-/// any        -> Closed       the leadership ends, the state is fenced, or the last session closes
+/// any        -> Closed       the leadership ends, the state is fenced, or no session or dead letter is left
 /// </code>
 /// </remarks>
 internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition partition)
@@ -42,6 +43,7 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
     private bool _isReadOutdated;    // Verify was called since the last read of the state began
     private bool _isLogRead;         // by one fetch, because others would read the same records
     private bool _isPosted;
+    private bool _isWritingLetters;
     private bool _isWakeOwed;        // a response is applied, and CallCoordinator has not resumed yet
 
     private enum Phase
@@ -294,11 +296,27 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
                 Confirm(long.MaxValue, error);
                 await _shard.Delay(RetryMs);
             }
+            if (IsLoaded && Core.ArchivingCount > 0 && !_isWritingLetters)
+            {
+                _ = WriteLetters();
+            }
             WakeSoon();
         }
         Invariant.Assert(_unconfirmed.Count == 0);
         _call = Call.Idle;
         CloseIfIdle();
+    }
+
+    private async EngineTask WriteLetters()
+    {
+        _isWritingLetters = true;
+        while (!IsClosed && Core.DueLetters(DeadLetterWriter.LettersPerWrite) is [_, ..] letters)
+        {
+            var doneCount = await queue.Letters.Write(key.Group, partition, letters, () => !IsClosed);
+            Core.OnLettersDone(letters[..doneCount]);
+            Settle();
+        }
+        _isWritingLetters = false;
     }
 
     private async EngineTask<ShareError> Write()
@@ -379,7 +397,8 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
 
     private void CloseIfIdle()
     {
-        if (_call == Call.Idle && (queue.Sessions.Count == 0 || _phase == Phase.Loading))
+        if (_call == Call.Idle && !_isWritingLetters
+            && (queue.Sessions.Count == 0 || _phase == Phase.Loading))
         {
             Close(ErrorCode.None);
         }

@@ -3,6 +3,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
+using Testbed.Node.DeadLetters;
 using Testbed.Node.Groups;
 using Testbed.Node.Replication;
 using Testbed.Node.Requests;
@@ -14,13 +15,17 @@ namespace Testbed.Node.ShareLeaders;
 /// <summary>The share sessions and share partitions that one group has on this broker.</summary>
 /// <param name="node">This node.</param>
 /// <param name="states">Reaches the share coordinators.</param>
+/// <param name="letters">Writes to dead-letter topics.</param>
 /// <param name="group">The group id.</param>
 /// <param name="onUnused">Called when the last session and the last partition are gone.</param>
-internal sealed class ShareQueue(NodeContext node, ShareStateClient states, string group, Action onUnused)
+internal sealed class ShareQueue(
+    NodeContext node, ShareStateClient states, DeadLetterWriter letters, string group, Action onUnused)
 {
     public NodeContext Node => node;
 
     public ShareStateClient States => states;
+
+    public DeadLetterWriter Letters => letters;
 
     public string Group => group;
 

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Coordinators;
+using Testbed.Node.DeadLetters;
 using Testbed.Node.Groups;
 using Testbed.Node.Replication;
 using Testbed.Node.Requests;
@@ -13,7 +14,8 @@ using Testbed.Wire;
 namespace Testbed.Node.ShareLeaders;
 
 /// <summary>Opens, finds and closes the share sessions of a broker (KIP-932).</summary>
-internal sealed class ShareSessions(NodeContext node, ShareStateClient states) : IRoleWatcher
+internal sealed class ShareSessions(NodeContext node, ShareStateClient states, DeadLetterWriter letters)
+    : IRoleWatcher
 {
     private const int MemberIdMaxLength = 36;
 
@@ -24,6 +26,13 @@ internal sealed class ShareSessions(NodeContext node, ShareStateClient states) :
 
     public int Count => _sessionCount;
 
+    /// <summary>The groups whose records wait for their dead-letter topics.</summary>
+    public IEnumerable<(string Group, long Count)> WaitingLetters =>
+        from queue in _queues.Values
+        let count = queue.Partitions.Values.Sum(static it => it.IsLoaded ? it.Core.ArchivingCount : 0)
+        where count > 0
+        select (queue.Group, count);
+
     public static string? ProblemOfIds(string? group, string? member) =>
         string.IsNullOrWhiteSpace(group) ? "GroupId must not be empty; set group.id"
         : member?.Length is > 0 and <= MemberIdMaxLength ? null
@@ -33,7 +42,7 @@ internal sealed class ShareSessions(NodeContext node, ShareStateClient states) :
     public ShareSession? Open(string group, string member, ServerConnection connection, out ShareError error)
     {
         error = default;
-        var queue = _queues.GetValueOrDefault(group) ?? new(node, states, group, () => _queues.Remove(group));
+        var queue = QueueOf(group);
         if (queue.Sessions.TryGetValue(member, out var former))
         {
             Detach(former);
@@ -107,6 +116,13 @@ internal sealed class ShareSessions(NodeContext node, ShareStateClient states) :
         }
     }
 
+    public bool IsLoaded(string group, TopicIdPartition at) =>
+        _queues.GetValueOrDefault(group)?.Partitions.GetValueOrDefault(at) is { IsLoaded: true };
+
+    /// <summary>Loads a share partition without a session. It closes when it has no work left.</summary>
+    public void Load(string group, TopicIdPartition at, Partition led) =>
+        (_queues[group] = QueueOf(group)).FindOrAdd(at, led).Verify();
+
     /// <summary>A new leader epoch also ends the locks, because another node may have led before.</summary>
     public void OnRoleChanged(Partition partition)
     {
@@ -119,6 +135,9 @@ internal sealed class ShareSessions(NodeContext node, ShareStateClient states) :
 
     public void Stop() => _queues.Values.SelectMany(static queue => queue.Partitions.Values).ToList()
         .ForEach(static share => share.Close(ErrorCode.NotLeaderOrFollower));
+
+    private ShareQueue QueueOf(string group) =>
+        _queues.GetValueOrDefault(group) ?? new(node, states, letters, group, () => _queues.Remove(group));
 
     private void Detach(ShareSession session)
     {

@@ -13,6 +13,8 @@ namespace Testbed.Node.Shares;
 /// Available -> Archived       the offset has no record for consumers
 /// Acquired  -> Acknowledged   accept
 /// Acquired  -> Archived       reject, gap, or the end of the lock at the delivery limit
+/// Acquired  -> Archiving      with a dead-letter topic: reject, or the end of the lock at the limit
+/// Archiving -> Archived       the dead letter is committed
 /// Acquired  -> Available      release, an expired lock, or a closed share session
 /// </code>
 /// Every transition but the first is stored. No transition is undone, because a write that has failed may
@@ -30,6 +32,15 @@ internal sealed class SharePartitionCore
         (StateEpoch, _leaderEpoch, Terms) = (stored.StateEpoch, stored.LeaderEpoch, terms);
         _ranges = new ShareRanges(stored.StartOffset);
         _ranges.Merge(stored.Ranges);
+        for (var i = 0; i < _ranges.Count; i++)
+        {
+            if (_ranges[i] is { State: DeliveryState.Archiving } range)
+            {
+                // The cause is not stored. Kafka also infers it from the count.
+                _ranges[i] = range with { IsRejected = range.DeliveryCount < terms.DeliveryLimit };
+                ArchivingCount += range.Count;
+            }
+        }
         DropComplete();
     }
 
@@ -49,6 +60,9 @@ internal sealed class SharePartitionCore
     public long StoredWrite { get; private set; }
 
     public bool IsStored => StoredWrite >= NeededWrite;
+
+    /// <summary>The records that wait for the dead-letter topic.</summary>
+    public long ArchivingCount { get; private set; }
 
     /// <summary>No lock expires before this time.</summary>
     public Instant NextExpiry { get; private set; } = Instant.Never;
@@ -130,6 +144,7 @@ internal sealed class SharePartitionCore
                     ShareVerdict.Accept => Changed(_ranges[i], DeliveryState.Acknowledged),
                     ShareVerdict.Release => Released(_ranges[i]),
                     ShareVerdict.Renew => Locked(_ranges[i], member, now),
+                    ShareVerdict.Reject => GivenUp(_ranges[i]) with { IsRejected = true },
                     _ => Changed(_ranges[i], DeliveryState.Archived),
                 };
             }
@@ -147,12 +162,50 @@ internal sealed class SharePartitionCore
     /// <summary>Forgets the records that retention or DeleteRecords has deleted.</summary>
     public void OnLogStart(long logStart)
     {
-        if (logStart > _ranges.Start)
+        if (logStart <= _ranges.Start)
         {
-            _ranges.DropBelow(logStart);
-            NeededWrite = _begunWrite + 1;
-            DropComplete();
+            return;
         }
+        if (ArchivingCount > 0)
+        {
+            Archive(_ranges.Start, logStart);    // a deleted record still gets its dead letter
+            return;
+        }
+        _ranges.DropBelow(logStart);
+        NeededWrite = _begunWrite + 1;
+        DropComplete();
+    }
+
+    /// <summary>
+    /// Returns the first dead letters whose state is stored. Before that, the next leader could deliver the
+    /// record again, and a member could accept it.
+    /// </summary>
+    public List<DeadLetter> DueLetters(int countMax)
+    {
+        var letters = new List<DeadLetter>();
+        foreach (var range in _ranges.All)
+        {
+            var isDue = range.State == DeliveryState.Archiving && range.Write <= StoredWrite;
+            for (var offset = range.First; isDue && offset < range.End && letters.Count < countMax; offset++)
+            {
+                letters.Add(new(offset, range.DeliveryCount, range.IsRejected));
+            }
+        }
+        return letters;
+    }
+
+    /// <summary>Archives the records whose dead letters are committed, or no longer wanted.</summary>
+    public void OnLettersDone(IEnumerable<DeadLetter> letters)
+    {
+        foreach (var letter in letters)
+        {
+            Invariant.Assert(letter.Offset >= _ranges.Start);
+            var index = _ranges.Isolate(letter.Offset, letter.Offset + 1).First;
+            Invariant.Assert(_ranges[index].State == DeliveryState.Archiving);
+            _ranges[index] = Changed(_ranges[index], DeliveryState.Archived);
+            ArchivingCount--;
+        }
+        DropComplete();
     }
 
     /// <summary>Returns all unconfirmed changes. The previous write must have ended or failed.</summary>
@@ -295,8 +348,18 @@ internal sealed class SharePartitionCore
         return range with { State = DeliveryState.Acquired, Member = member, LockedUntil = until };
     }
 
-    private ShareRange Released(in ShareRange range) => Changed(
-        range, range.DeliveryCount >= Terms.DeliveryLimit ? DeliveryState.Archived : DeliveryState.Available);
+    private ShareRange Released(in ShareRange range) =>
+        range.DeliveryCount >= Terms.DeliveryLimit ? GivenUp(range) : Changed(range, DeliveryState.Available);
+
+    private ShareRange GivenUp(in ShareRange range)
+    {
+        if (!Terms.HasDeadLetterTopic)
+        {
+            return Changed(range, DeliveryState.Archived);
+        }
+        ArchivingCount += range.Count;
+        return Changed(range, DeliveryState.Archiving);
+    }
 
     private ShareRange Changed(in ShareRange range, DeliveryState state)
     {

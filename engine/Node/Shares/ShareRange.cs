@@ -13,16 +13,21 @@ internal readonly record struct ShareRange(long First, long End, DeliveryState S
     /// <summary>The number of the write that stores this state; 0 if none is needed.</summary>
     public long Write { get; init; }
 
+    /// <summary>Whether a rejection, and not the delivery limit, has led to Archiving. Not stored.</summary>
+    public bool IsRejected { get; init; }
+
     public long Count => End - First;
 
-    /// <summary>Whether the records will never be delivered again.</summary>
+    /// <summary>Whether the start offset may pass the records.</summary>
     public bool IsComplete => State is DeliveryState.Acknowledged or DeliveryState.Archived;
 
     /// <summary>Reads a state batch. Locks are never stored, so any other state is available.</summary>
     public static ShareRange Of(long first, long last, sbyte state, short deliveryCount)
     {
         var range = new ShareRange(first, unchecked(last + 1), (DeliveryState)state, deliveryCount);
-        return range.IsComplete ? range : range with { State = DeliveryState.Available };
+        return range.IsComplete || range.State == DeliveryState.Archiving
+            ? range
+            : range with { State = DeliveryState.Available };
     }
 }
 
@@ -32,5 +37,8 @@ internal enum DeliveryState
     Available = 0,
     Acquired = 1,
     Acknowledged = 2,
+
+    /// <summary>The record is given up, and waits for the dead-letter topic (KIP-1191).</summary>
+    Archiving = 3,
     Archived = 4,
 }

@@ -11,7 +11,13 @@ internal sealed record ShareTerms(int LockMs, int DeliveryLimit, int LocksMax)
 
     /// <summary>share.isolation.level.</summary>
     public bool IsReadCommitted { get; init; }
+
+    /// <summary>Whether the group has a dead-letter topic, and share.version allows it.</summary>
+    public bool HasDeadLetterTopic { get; init; }
 }
+
+/// <summary>A record that a share group has given up, and that waits for the dead-letter topic.</summary>
+internal readonly record struct DeadLetter(long Offset, int DeliveryCount, bool IsRejected);
 
 /// <summary>The records that a member asks for.</summary>
 /// <param name="Member">The member id.</param>

@@ -34,7 +34,7 @@ public static class ClusterHealth
         "broker-down", "controller-behind", "voter-replaced", "directory-offline", "disk-almost-full",
         NodeTrouble.DiskFull, NodeTrouble.ReplicaOffline, NodeTrouble.TaskStopped,
         NodeTrouble.StoreFailing, NodeTrouble.StoreSlow, NodeTrouble.ObjectDamaged,
-        NodeTrouble.StoreConflict, NodeTrouble.StoreCopying,
+        NodeTrouble.StoreConflict, NodeTrouble.StoreCopying, NodeTrouble.DeadLettersBlocked,
         "damaged-records", .. Troubles.Select(static it => it.Kind),
         NodeTrouble.ReplicaLacksRoom,
         "cluster-unknown", "quorum-unknown", "topics-unknown", "directories-unknown",

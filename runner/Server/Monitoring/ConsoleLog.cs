@@ -8,6 +8,7 @@ using Testbed.Net;
 using Testbed.Node.Authorization;
 using Testbed.Node.Boot;
 using Testbed.Node.Coordinators;
+using Testbed.Node.DeadLetters;
 using Testbed.Node.Metadata;
 using Testbed.Node.Placement;
 using Testbed.Node.Quorum;
@@ -32,6 +33,7 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
     private readonly ILogger _cluster = log.CreateLogger("cluster");
     private readonly ILogger _requests = log.CreateLogger("requests");
     private readonly ILogger _events = log.CreateLogger("events");
+    private readonly DeadLetterLog _deadLetters = new(log);
     private readonly LineLimit _refusals = new(log.Time, lines: 10, TimeSpan.FromSeconds(10));
 
     // The reason for the last log directory failure. Partitions that go offline for the same reason get no
@@ -79,6 +81,9 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
                 return;
             case LoginRefused or LoginFailed or SecurityReloaded or CertificateOutOfDate or AccessDenied:
                 Security.OnEvent(happened);
+                return;
+            case DeadLetterHealthChanged or DeadLettersUncopied:
+                _deadLetters.OnEvent(happened);
                 return;
             case RequestRefused it:
                 OnRefused(it);

@@ -105,6 +105,8 @@ internal sealed class NodeMeters
                 ("topic", committed.Partition.Topic),
                 ("partition", committed.Partition.Partition)));
         Gauge("testbed.share.sessions", "Open share sessions.", static it => it.Status.ShareSessionCount);
+        Gauges("testbed.share.dead.letters.waiting", "Records that wait for a dead-letter topic.",
+            static it => it.Status.WaitingLetters.Select(static one => Of(one.Count, ("group", one.Group))));
         OfShares("start.offset", "The start offset of a share partition.", static it => it.StartOffset);
         OfShares("complete.records", "Complete records from a share partition's start offset on.",
             static it => int.Max(0, it.CompleteCount));

@@ -20,7 +20,7 @@ public sealed record NodeReading(NodeStatus Status)
         "directory-offline", "replica-offline", "disk-almost-full", "no-controller", "broker-down",
         "follower-behind", "voter-replaced", "no-descriptors", "clock-jump", NodeTrouble.DiskFull,
         NodeTrouble.TaskStopped, NodeTrouble.StoreFailing, NodeTrouble.StoreSlow, NodeTrouble.ObjectDamaged,
-        NodeTrouble.StoreConflict, NodeTrouble.StoreCopying,
+        NodeTrouble.StoreConflict, NodeTrouble.StoreCopying, NodeTrouble.DeadLettersBlocked,
     ];
 
     /// <summary>Read on first use, because health checks do not need the free space.</summary>

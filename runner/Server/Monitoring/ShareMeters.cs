@@ -1,15 +1,19 @@
+using System;
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Linq;
 using System.Runtime.CompilerServices;
 using Testbed.Foundation;
+using Testbed.Node.DeadLetters;
 using Testbed.Node.Shares;
 
 namespace Testbed.Runner.Monitoring;
 
-/// <summary>Counts acknowledgements and expired locks. Only the shard's thread writes.</summary>
+/// <summary>Counts acknowledgements, expired locks and dead letters. Only the shard writes.</summary>
 internal sealed class ShareMeters
 {
     private readonly long[] _verdicts = new long[(int)ShareVerdict.Renew + 1];
+    private readonly ConcurrentDictionary<string, LetterCounts> _letters = new(StringComparer.Ordinal);
     private long _expiredLocks;
 
     public ShareMeters(Meter meter)
@@ -20,6 +24,16 @@ internal sealed class ShareMeters
             description: "Records that members of share groups have acknowledged.");
         meter.CreateObservableCounter(
             "testbed.share.locks.expired", () => _expiredLocks, description: "Records whose lock expired.");
+        OfGroups("letters", "Records written to a dead-letter topic.", static it => it.Written);
+        OfGroups("letters.uncopied", "Dead letters that lack a wanted copy.", static it => it.Uncopied);
+        OfGroups("letter.writes", "Attempts to write a batch of dead letters.", static it => it.Writes);
+        OfGroups("letter.failures", "Failed attempts to write dead letters.", static it => it.Failures);
+
+        void OfGroups(string name, string text, Func<LetterCounts, long> read) =>
+            meter.CreateObservableCounter(
+                "testbed.share.dead." + name,
+                () => _letters.Select(it => NodeMeters.Of(read(it.Value), ("group", it.Key))),
+                description: text);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]    // only one case remains for each type
@@ -37,6 +51,30 @@ internal sealed class ShareMeters
             case ShareLocksExpired it:
                 _expiredLocks += it.Count;
                 break;
+            case DeadLettersWritten it:
+                LettersOf(it.Group).Written += it.Count;
+                LettersOf(it.Group).Writes++;
+                break;
+            case DeadLettersUncopied it:
+                LettersOf(it.Group).Uncopied += it.Count;
+                break;
+            case DeadLetterWriteFailed it:
+                LettersOf(it.Group).Writes++;
+                LettersOf(it.Group).Failures++;
+                break;
         }
+    }
+
+    private LetterCounts LettersOf(string group) => _letters.GetOrAdd(group, static _ => new());
+
+    private sealed class LetterCounts
+    {
+        public long Written { get; set; }
+
+        public long Uncopied { get; set; }
+
+        public long Writes { get; set; }
+
+        public long Failures { get; set; }
     }
 }

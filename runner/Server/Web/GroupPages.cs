@@ -6,6 +6,7 @@ using System.Text.Json;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Controller;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -81,6 +82,7 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
             group.State,
             group.Type,
             coordinator = group.Coordinator.Value,
+            deadLetterTopic = queries.Family == GroupFamily.Share ? await DeadLetterTopicOf(id) : null,
             members = group.Members.Select(
                 static it => new { it.Id, it.ClientId, it.Host, partitions = it.Assignment.Count }),
             subtopologies = group.Streams?.Topology?.Subtopologies?.Select(static it => new
@@ -153,6 +155,16 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
 
     private static IEnumerable<string> Names(List<StreamsGroupDescribeResponseTaskIds> tasks) =>
         tasks.SelectMany(static it => it.Partitions.Order(), static (it, at) => $"{it.SubtopologyId}_{at}");
+
+    /// <summary>Returns null or an empty name if the group has none, or its configs are denied.</summary>
+    private async Task<string?> DeadLetterTopicOf(string id)
+    {
+        var configs = await session.Run(
+            it => new Admin(it).DescribeConfigs(ConfigResourceKind.Group, [id], WebCall.TimeoutMs),
+            call.Cancel);
+        return configs.Value?.SelectMany(static it => it.Entries)
+            .FirstOrDefault(static it => it.Name == DeadLetterRules.TopicConfig)?.Value?.Trim();
+    }
 
     private GroupAdminQueries QueriesOf(GroupFamily family) =>
         new(session, WebCall.TimeoutMs, call.Cancel) { Family = family };

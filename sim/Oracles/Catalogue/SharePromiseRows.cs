@@ -32,6 +32,10 @@ internal static class SharePromiseRows
             "Each record ends accepted, rejected, at its delivery limit or deleted.",
             "ShareOracles"),
         PromiseRow.Oracle(
+            "share-dead-letter",
+            "A failed record ends only after its correct dead letter is committed.",
+            "DeadLetterChecks"),
+        PromiseRow.Oracle(
             "share-state",
             "Share state follows the calls, survives a reload, and is pruned.",
             "ShareStateLog"),

@@ -27,6 +27,8 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
 
     public StoredShare Loaded => loaded;
 
+    public DeadLetterLedger Letters { get; } = new(broker, key, loaded);
+
     /// <summary>The index of the loaded state in the history.</summary>
     public required int LoadedAt { get; init; }
 
@@ -48,6 +50,7 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
     public void Look()
     {
         _mayHideAborted |= IsReadCommitted;
+        Letters.Look();
         foreach (var (offset, (_, until)) in _locks)
         {
             Require(
@@ -108,6 +111,10 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
                 _locks.Remove(offset);
                 _ended[offset] = verdict != ShareVerdict.Gap || !isHonest;
                 ended.Add(offset);
+                if (verdict == ShareVerdict.Reject)
+                {
+                    Letters.OnGivenUp(new(offset, CountOf(offset), IsRejected: true), LogStart);
+                }
             }
         }
 
@@ -138,6 +145,10 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
             SharePromises.Lock, count <= due.Count, $"{key}: {count} locks expire, but {due.Count} are due");
         due.ForEach(Unlock);
     }
+
+    /// <summary>Whether the record has ended at this leader, which owes no dead letter for it.</summary>
+    public bool HasSettled(long offset) =>
+        (_ended.ContainsKey(offset) || loaded.IsDone(offset)) && !Letters.Owes(offset);
 
     /// <summary>Whether this leader has a reason never to deliver the offset again.</summary>
     public bool MayEnd(long offset)
@@ -175,6 +186,7 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
         if (CountOf(offset) >= broker.Number(key.Group, "delivery.count.limit", 5))
         {
             _ended[offset] = true;
+            Letters.OnGivenUp(new(offset, CountOf(offset), IsRejected: false), LogStart);
         }
     }
 

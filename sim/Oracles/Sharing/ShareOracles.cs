@@ -25,7 +25,7 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
     private readonly List<ShareMemberPlan> _members;
     private readonly List<string> _ids;
     private readonly List<string> _topics =
-        [GroupCoordinator.Topic, ShareCoordinator.Topic, SharePlan.Errands];
+        [GroupCoordinator.Topic, ShareCoordinator.Topic, SharePlan.Errands, SharePlan.DeadLetters];
     private readonly SortedDictionary<int, ShareBroker> _brokers = [];
     private readonly Dictionary<Exchange, Action<IResponse>> _open = [];
     private readonly Dictionary<TopicPartition, Offset> _toPrune = [];
@@ -33,6 +33,7 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
     private readonly ShareStateLog _log;
     private readonly ShareGroupChecks _groups;
     private readonly ShareStateCauses _causes;
+    private readonly DeadLetterChecks _letters = new();
     private readonly List<(ShareBroker Broker, Exchange Exchange)> _unanswered = [];
     private ShareSessionChecks? _serving;
     private bool _isEnding;    // later requests need no response before the run ends
@@ -137,6 +138,9 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
         {
             case HighWatermarkMoved { IsLeader: true, Partition.Topic: ShareCoordinator.Topic }:
                 _log.CatchUp();
+                break;
+            case HighWatermarkMoved { IsLeader: true, Partition.Topic: SharePlan.DeadLetters } it:
+                _letters.OnCommitted(broker, it);
                 break;
             case ShareStateDecided it:
                 _log.OnDecided(broker, it);
@@ -286,6 +290,7 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
         history.Ledgers.Add(
             broker.Ledgers[key] = new LockLedger(broker, key, state, history) { LoadedAt = index });
         broker.Ledgers[key].Look();
+        _letters.Add(broker.Ledgers[key].Letters, history);
     }
 
     /// <summary>Checks that the leader has a reason for each record that its write ends.</summary>
@@ -326,8 +331,10 @@ internal sealed class ShareOracles : IOracle, IStepWatcher, ICallWatcher
         var change = StoredShare.Of(given);
         broker.Require(
             SharePromises.State,
-            !change.IsDone(change.Start) && change.Records.Keys.Count(change.IsDone) <= given.CompleteCount,
+            !change.IsComplete(change.Start)
+                && change.Records.Keys.Count(change.IsComplete) <= given.CompleteCount,
             $"{key}: the start or the count of complete records does not fit {change}");
+        DeadLetterChecks.OnStateWritten(broker, writers, stored, change);
         foreach (var offset in passed.Select(it => first + it)
             .Concat(change.Records.Keys.Where(change.IsDone)))
         {

@@ -9,6 +9,7 @@ internal static class SharePromises
     public const string Window = "share-window";
     public const string Isolation = "share-isolation";
     public const string End = "share-end";
+    public const string DeadLetter = "share-dead-letter";
     public const string State = "share-state";
     public const string Member = "share-member";
     public const string Response = "share-response";

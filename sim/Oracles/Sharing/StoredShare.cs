@@ -18,6 +18,11 @@ internal sealed record StoredShare(int StateEpoch, int LeaderEpoch, long Start, 
     public bool IsDone(long offset) =>
         offset < Start || Records.Find(offset).State != DeliveryState.Available;
 
+    public bool IsArchiving(long offset) => Records.Find(offset).State == DeliveryState.Archiving;
+
+    /// <summary>Whether the record is done, and does not wait for a dead-letter topic.</summary>
+    public bool IsComplete(long offset) => IsDone(offset) && !IsArchiving(offset);
+
     public bool HasRecordsOf(StoredShare other) =>
         (StateEpoch, Start) == (other.StateEpoch, other.Start) && Records.SequenceEqual(other.Records);
 

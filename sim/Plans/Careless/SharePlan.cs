@@ -14,6 +14,9 @@ internal abstract record SharePlan : ClientPlan
     /// <summary>The topic that the administrator creates, fills, grows and deletes.</summary>
     internal const string Errands = "errands";
 
+    /// <summary>The topic of a <see cref="DeadLetterAdminPlan"/>.</summary>
+    internal const string DeadLetters = "dlq.failed";
+
     /// <summary>Keeps the group ids apart from those of other kinds of client.</summary>
     internal const string GroupPrefix = "share-";
 
@@ -48,9 +51,14 @@ internal abstract record SharePlan : ClientPlan
             yield return $"clients: {Id} needs a client of the kind churner on its topic '{Topic}'.";
         }
 
-        if (plan.Topics.Any(static it => it.Name == Errands))
+        foreach (var topic in plan.Topics.Where(static it => it.Name is Errands or DeadLetters))
         {
-            yield return $"topics: share groups create '{Errands}' themselves; choose another name.";
+            yield return $"topics: share groups create '{topic.Name}' themselves; choose another name.";
+        }
+        if (this is DeadLetterAdminPlan admin
+            && (admin.Replicas < 1 || admin.Replicas > plan.Nodes.Count(static it => it.IsBroker)))
+        {
+            yield return $"clients: the replicas of {Id} must be from 1 to the number of brokers.";
         }
 
         foreach (var (name, value) in (this as ShareAdminPlan)?.Configs ?? TextOrder.Empty<string>())
@@ -73,6 +81,9 @@ internal sealed record ShareMemberPlan : SharePlan
 {
     /// <summary>The highest max.poll.records.</summary>
     public int RecordsMax { get; init; } = 10;
+
+    /// <summary>If true, the member rejects half of the records, also after the plan's duration.</summary>
+    public bool RejectsOften { get; init; }
 }
 
 /// <summary>A member that sends raw requests, also with wrong epochs and for the records of others.</summary>
@@ -84,4 +95,17 @@ internal sealed record ShareAdminPlan : SharePlan
     /// <summary>The configs that the group has before its members start.</summary>
     public ImmutableSortedDictionary<string, string> Configs { get; init => field = TextOrder.Of(value); } =
         TextOrder.Empty<string>();
+}
+
+/// <summary>
+/// An administrator that gives the group the dead-letter topic `dlq.failed`. It sometimes disables or deletes
+/// that topic for a while.
+/// </summary>
+internal sealed record DeadLetterAdminPlan : SharePlan
+{
+    /// <summary>The replication factor of the dead-letter topic.</summary>
+    public int Replicas { get; init; } = 1;
+
+    /// <summary>The group's errors.deadletterqueue.copy.record.enable.</summary>
+    public bool CopiesRecords { get; init; }
 }

@@ -72,6 +72,7 @@ internal static class PlanFeatures
         new("only-churn", OneIn: 10, ChurnDraw.Replace) { NeedsTransactions = true },
         new("churn", OneIn: 5, ChurnDraw.AddTo) { Marks = [new("client.read-compared-with-files", 500)] },
         new("share-groups", OneIn: 5, ShareDraw.AddTo) { Marks = ShareDraw.Marks },
+        new(DeadLetterDraw.Named, OneIn: 2, DeadLetterDraw.AddTo) { Marks = DeadLetterDraw.Marks },
         new("extreme-settings", OneIn: 3, SettingsDraw.AddExtremes) { Marks = [new("key-map-full", 1_000)] },
         new("dynamic-settings", OneIn: 4, SettingsDraw.AddChanges)
         {

@@ -49,6 +49,7 @@ internal sealed class ShareClient(ClientContext context, SharePlan plan)
         {
             ShareMemberPlan member => new ShareMemberProgram(this, member, oracles).Run(),
             ShareAdminPlan admin => new ShareAdminProgram(this, admin).Run(),
+            DeadLetterAdminPlan admin => new DeadLetterAdminProgram(this, admin, oracles).Run(),
             _ => new CarelessShareMember(this).Run(),
         });
     }

@@ -30,7 +30,11 @@ internal sealed class ShareMemberProgram(ShareClient client, ShareMemberPlan pla
         last.Subscribe([plan.Topic, SharePlan.Errands]);
         while (!oracles.IsDrained)
         {
-            Check(await last.Poll(ShareClient.TimeoutMs));
+            var records = Check(await last.Poll(ShareClient.TimeoutMs)).Records;
+            foreach (var record in records.Where(_ => Rejects()))
+            {
+                last.Acknowledge(record, AcknowledgeType.Reject);
+            }
         }
 
         await last.Close();
@@ -85,10 +89,13 @@ internal sealed class ShareMemberProgram(ShareClient client, ShareMemberPlan pla
     private bool Settle(ShareConsumer consumer, ShareRecord record)
     {
         var type = record.Record.Offset.Value % PoisonOneIn == 1 ? AcknowledgeType.Release
+            : Rejects() ? AcknowledgeType.Reject
             : _random.Chance(3, 4) ? AcknowledgeType.Accept
             : client.OneOf(AcknowledgeType.Release, AcknowledgeType.Reject, AcknowledgeType.Renew);
         return !client.Slips() && consumer.Acknowledge(record, type) && type != AcknowledgeType.Renew;
     }
+
+    private bool Rejects() => plan.RejectsOften && _random.Chance(1, 2);
 
     private SharePoll Check(SharePoll poll)
     {

@@ -43,6 +43,38 @@ public sealed class MonitoringTests
     }
 
     [Fact]
+    public async Task A_missing_dead_letter_topic_shows_in_the_log_the_metrics_and_the_health()
+    {
+        await using var broker = await BrokerProcess.Start(
+            "offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1",
+            "group.share.min.heartbeat.interval.ms=100", "group.share.heartbeat.interval.ms=100");
+        using var http = new NodeHttp(broker.HttpUrl);
+        await http.Post("/api/topics?name=t");
+        await http.Post("/api/messages?topic=t", $$"""{"value":"{{new string('v', 2_000)}}"}""");
+        await Run(broker, "features", "upgrade", "--feature", "share.version=2");
+        await Run(broker, "configs", "--alter", "--group", "g", "--add-config",
+            "share.auto.offset.reset=earliest,errors.deadletterqueue.topic.name=dlq.t,"
+                + "errors.deadletterqueue.copy.record.enable=true");
+
+        await Run(broker, "share-consume", "--group", "g", "--topic", "t", "--reject", "--max-messages", "1");
+
+        Assert.True(await broker.Says("dlq.t does not exist", TimeSpan.FromSeconds(30)), broker.Log);
+        await Shows("""testbed_share_dead_letters_waiting{group="g"} 1""");
+        await Shows("""testbed_problem{kind="dead-letters-blocked"} 1""");
+        await Shows("""testbed_share_dead_letter_failures_total{group="g"}""");
+        Assert.Contains("\"deadLetterTopic\":\"dlq.t\"", await http.Get("/api/group?group=g"));
+
+        await Run(broker, "topics", "--create", "--topic", "dlq.t", "--config", "max.message.bytes=1000",
+            "--config", "errors.deadletterqueue.group.enable=true");
+
+        await Shows("""testbed_share_dead_letters_total{group="g"} 1""");
+        await Shows("""testbed_share_dead_letters_uncopied_total{group="g"} 1""");
+        Assert.True(await broker.Says("offset 0 is too large", TimeSpan.FromSeconds(30)), broker.Log);
+
+        Task Shows(string line) => Deadline.Until(() => http.Get("/metrics"), it => it.Contains(line));
+    }
+
+    [Fact]
     public async Task A_level_changes_while_the_node_runs_and_json_has_the_fields()
     {
         await using var broker = await BrokerProcess.Start("logging.format=json", "logging.level=WARN");

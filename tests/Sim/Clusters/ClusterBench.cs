@@ -16,7 +16,7 @@ namespace Testbed.Tests.Sim.Clusters;
 internal sealed class ClusterBench
 {
     private const int Client = 100;
-    private const int BrokerPort = 9092;
+    public const int BrokerPort = 9092;
 
     private readonly SortedDictionary<int, Testbed.Node.Node> _nodes = [];    // of the newest starts
     private readonly string _logDirs;
@@ -272,7 +272,7 @@ internal sealed class ClusterBench
         };
         foreach (var setting in _settings)
         {
-            given[setting.Split('=')[0]] = setting.Split('=')[1];
+            given[setting.Split('=', 2)[0]] = setting.Split('=', 2)[1];
         }
         var reading = NodeSettingsReader.Read(given, $"n{id}");
         Assert.Empty(reading.Errors);

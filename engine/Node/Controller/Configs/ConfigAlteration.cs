@@ -179,6 +179,7 @@ public static class ConfigAlteration
             ?? ConfigRules.BrokerProblem(resource, change.Name, after)
             ?? ConfigRules.FormatProblem(resource, change.Name, after)
             ?? BrokerRules.EnforcementProblem(resource, change.Name, after)
+            ?? DeadLetterRules.Problem(image, resource, change.Name, after)
             ?? ConfigRules.MetricsProblem(resource, change.Name, after)
             ?? ConfigRules.GroupProblem(draft.Settings.File, resource, change.Name, after)) is { } problem)
         {

@@ -20,7 +20,13 @@ internal sealed class ShareSettings(NodeContext node, string group)
         {
             var settings = ConsumerSettings.SettingsOf(group, node);
             _cached = _cached.Source == settings ? _cached : (settings, Read(settings, node.Shard.Knobs));
-            return _cached.Terms!;
+            var hasTopic =
+                DeadLetterRules.IsEnabled(node.Image) && DeadLetterRules.TopicIn(settings.Own) != "";
+            if (_cached.Terms!.HasDeadLetterTopic != hasTopic)
+            {
+                _cached.Terms = _cached.Terms with { HasDeadLetterTopic = hasTopic };
+            }
+            return _cached.Terms;
         }
     }
 

@@ -79,17 +79,4 @@ internal sealed class LocalRegistryLeader(NodeContext node, RegistryLinks links,
             ?? ErrorCode.NotLeaderOrFollower;
         return error == ErrorCode.None ? partition : null;
     }
-
-    private sealed class CommitWait(IShard shard) : IAppendWaiter
-    {
-        public WaitList Ended { get; } = new(shard);
-
-        public ErrorCode Error { get; private set; } = ErrorCode.RequestTimedOut;
-
-        public void OnCommitted(int tag, ErrorCode error)
-        {
-            Error = error;
-            Ended.WakeAll();
-        }
-    }
 }

@@ -1,4 +1,5 @@
 using Testbed.Node.Coordinators;
+using Testbed.Node.DeadLetters;
 using Testbed.Node.Requests.Admin;
 using Testbed.Node.ShareLeaders;
 
@@ -7,6 +8,9 @@ namespace Testbed.Node.Requests.Shares;
 /// <summary>The parts of a broker that serve share groups.</summary>
 internal sealed class ShareServices
 {
+    private readonly DeadLetterWriter _letters;
+    private readonly DeadLetterRecovery _recovery;
+
     public ShareServices(AdminContext admin, GroupCoordinator groups)
     {
         (Node, Groups) = (admin.Node, groups);
@@ -14,7 +18,9 @@ internal sealed class ShareServices
         Topic = new(Node, admin.Controller, ShareCoordinator.TopicSpec);
         States = new(Node, Coordinator, Topic);
         Admin = new(Node.Shard, groups, States);
-        Sessions = new(Node, States);
+        _letters = new(Node, admin.Controller);
+        Sessions = new(Node, States, _letters);
+        _recovery = new(Node, States, Sessions);
         Ends = new(Node);
     }
 
@@ -38,11 +44,15 @@ internal sealed class ShareServices
     {
         Coordinator.Start();
         Node.Self.Watch(Sessions);
+        _recovery.Start();
+        Node.ShareTroubles = _letters.Troubles.List;
     }
 
     public void Stop()
     {
+        _recovery.Stop();
         Sessions.Stop();
+        _letters.Stop();
         Ends.Stop();
         States.Stop();
         Coordinator.Stop();

@@ -7,6 +7,14 @@ internal sealed class ShareDeclarations(SettingList list)
         .Int("group.share.assignment.interval.ms", 1_000).AtLeast(0).Dynamic()
         .Text("Shortest time between two computations of a share group's assignment, in milliseconds.");
 
+    public Setting<bool> DeadLetterAutoCreate { get; } = list
+        .Boolean("errors.deadletterqueue.auto.create.topics.enable", false).Dynamic().SinceKafka44()
+        .Text("Creates the dead-letter topic of a share group when its first record is due.");
+
+    public Setting<string?> DeadLetterPrefix { get; } = list
+        .String("errors.deadletterqueue.topic.name.prefix", "dlq.").Dynamic().SinceKafka44()
+        .Text("The names of dead-letter topics must begin with this text. Empty allows any name.");
+
     public Setting<int> DeliveryCountLimit { get; } = list
         .Int("group.share.delivery.count.limit", 5).Between(2, 10)
         .Text("How often a record is delivered to a share group before it is given up.");

@@ -14,6 +14,16 @@ internal sealed class ShareOverrideDeclarations(SettingList list)
         .Text("Where this share group starts without an offset: earliest, latest, or "
             + "by_duration:DURATION for records of that age, such as by_duration:PT1H.");
 
+    public Setting<bool> DeadLetterCopyRecord { get; } = list
+        .Boolean("errors.deadletterqueue.copy.record.enable", false).SinceKafka44()
+        .Text("Copies the key and the value of a record into its dead letter, which otherwise has only "
+            + "headers.");
+
+    public Setting<string?> DeadLetterTopic { get; } = list
+        .String("errors.deadletterqueue.topic.name", "").SinceKafka44()
+        .Text("The topic for the records that this share group rejects or that reach its delivery limit. "
+            + "Empty means none. Needs share.version=2.");
+
     public Setting<int> DeliveryCountLimit { get; } = list
         .Int("share.delivery.count.limit", 5).AtLeast(2).Inherits("group.share.delivery.count.limit")
         .Text("How often a record is delivered to this share group before it is given up.");

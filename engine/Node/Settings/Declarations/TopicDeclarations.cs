@@ -34,6 +34,10 @@ internal sealed class TopicDeclarations(SettingList list)
         .Text("When a record counts as written: replicated needs the replicas in sync to have it, fsync "
             + "needs it synced to their disks as well.");
 
+    public Setting<bool> DeadLetterEnable { get; } = list
+        .Boolean("errors.deadletterqueue.group.enable", false).SinceKafka44()
+        .Text("Allows share groups to use this topic as their dead-letter topic.");
+
     public Setting<long> FileDeleteDelayMs { get; } = list.Long("file.delete.delay.ms", 60_000).AtLeast(0)
         .Inherits("log.segment.delete.delay.ms")
         .Text("Time between the removal of a segment from the log and the deletion of its files, in "

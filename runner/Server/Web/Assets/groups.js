@@ -158,6 +158,7 @@ export function Group({ parameters: { id }, readOnly }) {
     <${Title}>Group ${id}<//>
     <${Loaded} from=${described}>${group => html`
       <p>${kinds[group.type] && `${kinds[group.type]}. `}${group.state}, with ${plural(group.members.length, 'member')}. Broker ${group.coordinator} coordinates it.</p>
+      ${group.deadLetterTopic && html`<p>Failed records go to the dead-letter topic ${topicLink(group.deadLetterTopic)}.</p>`}
       ${!readOnly && html`
         <${Confirm} action="Delete group" question=${`Delete group ${id}?`}
           onConfirm=${() => post('delete-group', { group: id }).then(() => leave(href('groups'), `Deleted group ${id}.`))}>
