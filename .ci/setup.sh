@@ -46,15 +46,24 @@ install_packages() {
     ((${#wanted[@]} == 0)) || retry apt_install "${wanted[@]}"
 }
 
-# The tests start private servers. While a policy-rc.d returns 101, Debian's packages start no services.
 install_databases() {
-    local package wanted=() policy=/usr/sbin/policy-rc.d status=0
+    local package wanted=()
     compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || wanted+=(postgresql)
     command -v redis-server >/dev/null || wanted+=(redis-server)
     for package in mariadb-server-core python3-psycopg python3-pymysql; do
         is_installed "$package" || wanted+=("$package")
     done
-    ((${#wanted[@]} > 0)) || return 0
+    ((${#wanted[@]} == 0)) || install_servers "${wanted[@]}"
+}
+
+install_kdc() {
+    { is_installed krb5-admin-server && is_installed libsasl2-modules-gssapi-mit; } ||
+        install_servers krb5-kdc krb5-admin-server krb5-user libsasl2-modules-gssapi-mit
+}
+
+# The tests start private servers. While a policy-rc.d returns 101, Debian's packages start no services.
+install_servers() {
+    local wanted=("$@") policy=/usr/sbin/policy-rc.d status=0
     if [[ -e $policy ]]; then
         retry apt_install "${wanted[@]}"
         return

@@ -150,6 +150,12 @@ public static class Limits
     /// <summary>The time that a new connection has for its TLS handshake and its SASL login.</summary>
     public const long LoginMaxMs = 10_000;
 
+    /// <summary>The part of that time for which a login waits for a Kerberos ticket or its check.</summary>
+    internal const long KerberosWaitMs = LoginMaxMs / 2;
+
+    /// <summary>The largest Kerberos ticket. Active Directory has the same limit.</summary>
+    internal const int KerberosTokenMaxBytes = 64 * 1024;
+
     /// <summary>The maximum number of frames that a peer may send until its SASL login succeeds.</summary>
     public const int LoginFrames = 16;
 

@@ -8,17 +8,21 @@ using Testbed.Node.Settings;
 
 namespace Testbed.Net;
 
-/// <summary>Loads the certificates, key sets and tokens that a real node's listeners need.</summary>
+/// <summary>Loads the certificates, keys, tokens and tickets that a real node's listeners need.</summary>
 /// <param name="onFailure">
 /// Called on any thread when something cannot be loaded again while the node runs.
 /// </param>
-internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProvider, IDisposable
+internal sealed class SecurityProvider(Action<string> onFailure)
+    : ISecurityProvider, IKerberosProvider, IDisposable
 {
     private const string Bearer = SaslCredentials.BearerName;
+    private const string Kerberos = SaslCredentials.KerberosName;
 
     private readonly Dictionary<ListenerSecurity, TlsLayer> _tls = [];
     private readonly Dictionary<ListenerSecurity, TokenChecker> _checkers = [];
     private readonly Dictionary<ListenerSecurity, Refreshed<string>> _tokens = [];
+    private readonly Dictionary<ListenerSecurity, KerberosAcceptor> _acceptors = [];
+    private readonly Dictionary<ListenerSecurity, KerberosTickets> _tickets = [];
     private readonly Dictionary<ListenerSecurity, Dictionary<string, string>> _applied = [];
     private readonly HashSet<ListenerSecurity> _weakened = [];    // their dynamic restrictions do not apply
     private string? _lastProblem;
@@ -26,7 +30,19 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
     public IEnumerable<CertificateOutOfDate> OutOfDate =>
         _tls.Values.Select(static it => it.OutOfDate).OfType<CertificateOutOfDate>();
 
-    public IEnumerable<NodeTrouble> Troubles =>
+    public IEnumerable<NodeTrouble> Troubles => CertificateTroubles.Concat(TicketTroubles);
+
+    public IEnumerable<NodeTrouble> TicketTroubles =>
+        from entry in _tickets
+        let problem = entry.Value.Problem
+        where problem is not null
+        select new NodeTrouble(
+            NodeTrouble.TaskStopped,
+            $"tickets of listener {entry.Key.Name}",
+            $"listener {entry.Key.Name} gets no new ticket: {problem}",
+            "Repair this before the current ticket expires. The node keeps trying");
+
+    private IEnumerable<NodeTrouble> CertificateTroubles =>
         from layer in _tls.Values
         let problem = layer.ReloadProblem
         where problem is not null
@@ -56,6 +72,15 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
         {
             _tokens[listener] = TokenSource.Open(oauth, listener.JaasOf(Bearer), onFailure);
         }
+        var kerberos = new SecuritySource(listener.Text);
+        if (listener.IsServed && listener.Protocol.UsesSasl() && listener.Mechanisms.Contains(Kerberos))
+        {
+            _acceptors[listener] = new KerberosAcceptor(kerberos, listener.JaasOf(Kerberos)!);
+        }
+        if (listener.LoginMechanism == Kerberos)
+        {
+            _tickets[listener] = new KerberosTickets(kerberos, listener.JaasOf(Kerberos)!);
+        }
     });
 
     /// <summary>Called when the node has booted. Returns why it must not go on, or null.</summary>
@@ -73,6 +98,11 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
         _checkers[listener].Check(token);
 
     public string? TokenFor(ListenerSecurity listener) => _tokens[listener].Value;
+
+    public TicketSource TicketsFor(ListenerSecurity listener) => _tickets[listener].Fetch;
+
+    public EngineOp<KerberosResult> CheckTicket(IShard shard, ListenerSecurity listener, byte[] token) =>
+        _acceptors[listener].Check(shard, token);
 
     public string? Reconfigure(IEnumerable<KeyValuePair<string, string>> dynamic, bool isTrial)
     {
@@ -111,7 +141,7 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
 
     public void Dispose()
     {
-        foreach (var one in _checkers.Values.Concat<IDisposable>(_tokens.Values))
+        foreach (var one in _checkers.Values.Concat<IDisposable>(_tokens.Values).Concat(_tickets.Values))
         {
             one.Dispose();
         }

@@ -32,6 +32,14 @@ internal sealed class JavaPattern
 
     private static readonly Regex Repeat = new(@"\A(?:[*+]|\{[\d,]*\})\??", RegexOptions.None, Timeout);
 
+    private static readonly Regex Reference = new(
+        @"\\(?<letter>.)|\$(?<digits>[0-9]+)|\$\{(?<name>\w+)\}|\$", RegexOptions.None, Timeout);
+
+    // A pattern treats line ends and characters of two UTF-16 units differently in Java and in .NET.
+    private static readonly Regex Untranslatable =
+        new(@"[\n\r\u0085\u2028\u2029\uD800-\uDFFF]", RegexOptions.None, Timeout);
+
+    // The numbers of the named groups, which the translation leaves unnamed.
     private readonly Dictionary<string, int> _names = new(StringComparer.Ordinal);
     private readonly Stack<(bool IgnoresCase, int GroupCount, bool IsLookaround)> _open = new();
     private bool _ignoresCase;
@@ -51,8 +59,36 @@ internal sealed class JavaPattern
 
     public int GroupCount { get; private set; }
 
-    /// <summary>The numbers of the named groups, which the translation leaves unnamed.</summary>
-    public IReadOnlyDictionary<string, int> Names => _names;
+    public static bool CanMatch(string text) => !Untranslatable.IsMatch(text);
+
+    /// <summary>Translates the replacement for a match of this pattern.</summary>
+    /// <exception cref="FormatException">A reference names no group.</exception>
+    public string Replacement(string text, bool keepsMissingGroups) =>
+        Reference.Replace(text, it => TranslateReference(it, keepsMissingGroups));
+
+    /// <summary>
+    /// Translates one escape or reference in a replacement. In Java, a reference takes as many digits as
+    /// still name a group. Only the rules for certificates keep a reference to a missing group as text.
+    /// </summary>
+    private string TranslateReference(Match reference, bool keepsMissingGroups)
+    {
+        if (reference.Groups["letter"] is { Success: true, Value: var letter })
+        {
+            return letter == "$" ? "$$" : letter;
+        }
+        if (reference.Groups["digits"].Value is { Length: > 0 and < 10 } digits)
+        {
+            var length = Enumerable.Range(1, digits.Length).LastOrDefault(
+                it => int.Parse(digits[..it], CultureInfo.InvariantCulture) <= GroupCount);
+            if (length > 0 || (keepsMissingGroups && GroupCount > 0))
+            {
+                return length == 0 ? $"$${digits}" : $"${{{digits[..length]}}}{digits[length..]}";
+            }
+        }
+        return _names.TryGetValue(reference.Groups["name"].Value, out var number)
+            ? $"${{{number}}}"
+            : throw new FormatException($"'{reference.Value}' names no group; write \\$ for a dollar sign");
+    }
 
     private string Translate(Match token)
     {

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Formats.Asn1;
-using System.Globalization;
 using System.Linq;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
@@ -22,13 +21,6 @@ public sealed class PrincipalRules
         RegexOptions.ExplicitCapture,
         MatchTimeout);
     private static readonly Regex Special = new(@"[,=+<>#;""\\]|^ | $", RegexOptions.None, MatchTimeout);
-    private static readonly Regex Reference = new(
-        @"\\(?<letter>.)|\$(?<digits>[0-9]+)|\$\{(?<name>\w+)\}|\$", RegexOptions.None, MatchTimeout);
-
-    // A pattern treats line ends and characters of two UTF-16 units differently in Java and in .NET.
-    private static readonly Regex Untranslatable =
-        new(@"[\n\r\u0085\u2028\u2029\uD800-\uDFFF]", RegexOptions.None, MatchTimeout);
-
     // DEFAULT has no pattern.
     private readonly List<(JavaPattern? From, string To, string Case)> _rules = [];
 
@@ -72,50 +64,28 @@ public sealed class PrincipalRules
     {
         foreach (var (from, to, letterCase) in _rules)
         {
-            if (from is null || Untranslatable.IsMatch(subject))
+            if (from is null || !JavaPattern.CanMatch(subject))
             {
                 return from is null ? subject : null;
             }
             if (from.Whole.IsMatch(subject))
             {
                 // Kafka replaces every match, which need not be the match of the whole subject.
-                var user = from.Anywhere.Replace(subject, to);
-                return letterCase == "L" ? user.ToLowerInvariant()
-                    : letterCase == "U" ? user.ToUpperInvariant()
-                    : user;
+                return InCase(from.Anywhere.Replace(subject, to), letterCase);
             }
         }
         return null;
     }
 
+    /// <summary>Applies the L or U at the end of a rule.</summary>
+    internal static string InCase(string user, string letterCase) =>
+        letterCase == "L" ? user.ToLowerInvariant() : letterCase == "U" ? user.ToUpperInvariant() : user;
+
     private static (JavaPattern? From, string To, string Case) RuleOf(GroupCollection parts)
     {
         var from = parts["from"].Success ? new JavaPattern(parts["from"].Value) : null;
-        return (from, Reference.Replace(parts["to"].Value, it => Translate(it, from!)), parts["case"].Value);
-    }
-
-    /// <summary>
-    /// Translates one escape or reference in a replacement. In Java, a reference takes as many digits as
-    /// still name a group. Kafka keeps a reference to a missing group as text.
-    /// </summary>
-    private static string Translate(Match reference, JavaPattern pattern)
-    {
-        if (reference.Groups["letter"] is { Success: true, Value: var letter })
-        {
-            return letter == "$" ? "$$" : letter;
-        }
-        if (reference.Groups["digits"].Value is { Length: > 0 and < 10 } digits)
-        {
-            var length = Enumerable.Range(1, digits.Length).LastOrDefault(
-                it => int.Parse(digits[..it], CultureInfo.InvariantCulture) <= pattern.GroupCount);
-            if (length > 0 || pattern.GroupCount > 0)
-            {
-                return length == 0 ? $"$${digits}" : $"${{{digits[..length]}}}{digits[length..]}";
-            }
-        }
-        return pattern.Names.TryGetValue(reference.Groups["name"].Value, out var number)
-            ? $"${{{number}}}"
-            : throw new FormatException($"'{reference.Value}' names no group; write \\$ for a dollar sign");
+        var to = from?.Replacement(parts["to"].Value, keepsMissingGroups: true) ?? "";
+        return (from, to, parts["case"].Value);
     }
 
     private static string Format(AsnReader attribute)

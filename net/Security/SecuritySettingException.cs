@@ -7,6 +7,6 @@ namespace Testbed.Net;
 /// </summary>
 public sealed class SecuritySettingException(string message) : Exception(message)
 {
-    /// <summary>True if an OAuth provider has failed, so that the same settings may work later.</summary>
+    /// <summary>True if an OAuth provider or a KDC has failed, so that the settings may work later.</summary>
     internal bool IsTemporary { get; init; }
 }

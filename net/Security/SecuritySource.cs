@@ -32,6 +32,11 @@ internal sealed class SecuritySource(Func<string, string?> find)
             ? number
             : throw new SecuritySettingException($"{setting}={this[setting]}: give a whole number");
 
+    public double Share(string setting) =>
+        double.TryParse(this[setting], CultureInfo.InvariantCulture, out var share) && share is >= 0 and <= 1
+            ? share
+            : throw new SecuritySettingException($"{setting}={this[setting]}: give a number from 0 to 1");
+
     /// <summary>Throws if one of the settings asks for checks by Java code.</summary>
     public void RefusePlugins(params ReadOnlySpan<string> settings)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Settings;
 using Testbed.Sim.Plans;
@@ -7,9 +8,9 @@ namespace Testbed.Sim.Runs;
 
 /// <summary>
 /// Issues and checks the bearer tokens of simulated nodes, in place of an OAuth provider. A token expires a
-/// day after each check, so that clock faults cannot invalidate it.
+/// day after each check, so that clock faults cannot invalidate it. Tickets come from the simulated KDC.
 /// </summary>
-internal sealed class SimTokens(IShard shard) : ISecurityProvider
+internal sealed class SimTokens(IShard shard) : ISecurityProvider, IKerberosProvider
 {
     private const long LifetimeMs = 86_400_000;
 
@@ -22,6 +23,12 @@ internal sealed class SimTokens(IShard shard) : ISecurityProvider
             : TokenVerdict.Rejected("the simulator has not issued the token");
 
     public string? TokenFor(ListenerSecurity listener) => SimUsers.Token(SimUsers.Node);
+
+    public TicketSource TicketsFor(ListenerSecurity listener) =>
+        SimKdc.TicketsOf(SimUsers.Node, isValid: true);
+
+    public EngineOp<KerberosResult> CheckTicket(IShard shard, ListenerSecurity listener, byte[] token) =>
+        SimKdc.Check(shard, token);
 
     public string? Reconfigure(IEnumerable<KeyValuePair<string, string>> dynamic, bool isTrial) => null;
 }

@@ -62,6 +62,7 @@ public static class FaultKinds
         new(Overtaken.Named, typeof(Overtaken), 0, Overtaken.Draw) { IsOfFeature = true },
         new(LostNode.Named, typeof(LostNode), 0, LostNode.Draw) { IsOfFeature = true },
         new(StoreFault.Named, typeof(StoreFault), 0, StoreFault.Draw) { IsOfFeature = true },
+        new(KdcFault.Named, typeof(KdcFault), 0, KdcFault.Draw) { IsOfFeature = true },
         new(RestoredBackup.Named, typeof(RestoredBackup), 0, RestoredBackup.Draw) { IsOfFeature = true },
         new(RefusedProduce.Named, typeof(RefusedProduce), 0, RefusedProduce.Draw) { IsForServices = true },
         new(AtCall.Named, typeof(AtCall), 0, AtCall.Draw) { IsForServices = true },

@@ -29,7 +29,8 @@ internal static class FaultCheck
     public static IEnumerable<string> Problems(Plan plan, Fault fault)
     {
         var fields = PlanText.FieldsOf(fault);
-        if (fault.Nodes.Count == 0 && fault is not (AtCall or HeldThread or AtEvent or RestoredBackup))
+        if (fault.Nodes.Count == 0
+            && fault is not (AtCall or HeldThread or AtEvent or RestoredBackup or KdcFault))
         {
             yield return "names no node";
         }
@@ -119,6 +120,10 @@ internal static class FaultCheck
             && (plan.Scenario is not null || !plan.Faults.OfType<RestoredBackup>().SequenceEqual([fault])))
         {
             return "may occur only once, as a fault of its own, in a plan without a scenario";
+        }
+        if (fault is KdcFault && !SecurityProperties.HasKerberos(plan))
+        {
+            return "needs security with the mechanism kerberos";
         }
         if (fault is StoreFault or RestoredBackup && !plan.HasStore)
         {

@@ -34,4 +34,7 @@ public enum LoginMechanism
 
     /// <summary>OAUTHBEARER, with tokens that the simulator issues.</summary>
     Bearer,
+
+    /// <summary>GSSAPI, with a simulated KDC. Listeners offer it only if the plan uses it.</summary>
+    Kerberos,
 }

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 
 namespace Testbed.Sim.Plans;
 
@@ -18,6 +19,9 @@ internal static class SecurityProperties
     public static bool HasTokens(Plan plan) =>
         plan.Clients.Any(static client => client is TenantPlan { UsesTokens: true });
 
+    public static bool HasKerberos(Plan plan) => plan.Security?.Mechanism == LoginMechanism.Kerberos
+        || plan.Clients.Any(static client => client is TenantPlan { Mechanism: LoginMechanism.Kerberos });
+
     public static IEnumerable<KeyValuePair<string, string>> Of(Plan plan, NodePlan node)
     {
         if (plan.Security is not { } security)
@@ -27,7 +31,9 @@ internal static class SecurityProperties
         var mechanism = SimUsers.Credentials(security.Mechanism, SimUsers.Node).Mechanism;
         yield return new("listener.security.protocol.map", $"{Listener}:{Listener},CONTROLLER:{Listener}");
         yield return new("security.inter.broker.protocol", Listener);
-        yield return new("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER");
+        yield return new(
+            "sasl.enabled.mechanisms",
+            "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER" + (HasKerberos(plan) ? ",GSSAPI" : ""));
         yield return new("sasl.mechanism.inter.broker.protocol", mechanism);
         yield return new("sasl.mechanism.controller.protocol", mechanism);
         yield return new("connections.max.reauth.ms", $"{security.ReauthMs}");
@@ -73,6 +79,7 @@ internal static class SecurityProperties
             ("plain", $"{Modules}.plain.PlainLoginModule required {own} {string.Join(' ', users)};"),
             ("scram-sha-256", scram),
             ("scram-sha-512", scram),
+            .. HasKerberos(plan) ? new[] { ("gssapi", JaasEntry.KerberosExample) } : [],
         ];
     }
 }

@@ -36,6 +36,8 @@ internal static class SimUsers
     public static SaslCredentials Credentials(LoginMechanism mechanism, string user, int generation = 0) =>
         ScramOf(mechanism) is { } scram ? SaslCredentials.Scram(scram, user, Password(user, generation))
         : mechanism == LoginMechanism.Plain ? SaslCredentials.Plain(user, Password(user, generation))
+        : mechanism == LoginMechanism.Kerberos
+            ? SaslCredentials.Kerberos(SimKdc.TicketsOf(user, isValid: generation == 0))
         : SaslCredentials.Bearer(() => Token(user, generation));
 
     /// <summary>Returns null for the mechanisms other than SCRAM.</summary>

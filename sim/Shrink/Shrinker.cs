@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text.Json.Nodes;
+using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Shrink;
@@ -69,7 +70,8 @@ public sealed class Shrinker(Func<Plan, string?> run, int runsMax)
     public void Stop() => _isStopped = true;
 
     private static Plan WithoutSecurity(Plan plan) => WithClients(
-        plan with { Security = null }, [.. plan.Clients.Where(static client => client is not AccessPlan)]);
+        plan with { Security = null, Faults = [.. plan.Faults.Where(static it => it is not KdcFault)] },
+        [.. plan.Clients.Where(static client => client is not AccessPlan)]);
 
     /// <summary>Replaces the topics and drops the clients of removed topics.</summary>
     private static Plan WithTopics(Plan plan, IReadOnlyList<TopicPlan> topics) => WithClients(

@@ -79,6 +79,7 @@ internal sealed class StrictOracles : IStepWatcher, IStrictWatcher
         }
         _world.Trace.AddStepWatcher(this);
         _world.Network.Hindered = Disturbances.OnHindered;
+        _world.Kdc.Hindered = Disturbances.OnHindered;
         _connections = new ConnectionsStayOpen(cluster, Disturbances, _open);
         var counts = new ConnectionsKeepLimits(cluster, Disturbances);
         _world.Trace.AddOracle(counts);

@@ -82,6 +82,8 @@ public sealed class World
     /// <summary>Created at the first use.</summary>
     internal SimStore Store => field ??= new SimStore(this);
 
+    internal SimKdc Kdc => field ??= new SimKdc(this);
+
     /// <summary>Records which disks are damaged, so that oracles can relax their checks.</summary>
     public DamageLedger Damage { get; } = new();
 

@@ -18,7 +18,11 @@ public sealed class MigrateCheckTests
     [InlineData("metric.reporters=com.example.Reporter", "")]
     [InlineData("replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector", "")]
     [InlineData("sasl.enabled.mechanisms=PLAIN,GSSAPI", "")]
-    [InlineData("listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT", "kerberos")]
+    [InlineData("listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT", "setting")]
+    [InlineData(
+        "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT\n"
+            + "listener.name.plaintext.gssapi.sasl.jaas.config=com.sun.Krb5LoginModule required;",
+        "setting")]
     [InlineData(
         "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT\n"
             + "sasl.enabled.mechanisms=NTLM\nsasl.mechanism.inter.broker.protocol=NTLM",
@@ -70,7 +74,7 @@ public sealed class MigrateCheckTests
     [InlineData(
         "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT\n"
             + "sasl.enabled.mechanisms=GSSAPI",
-        "kerberos,unchecked")]
+        "setting,setting,unchecked")]
     public void Each_obstacle_and_skipped_check_is_listed_once(string settings, string kinds)
     {
         using var folder = new TemporaryFolder();

@@ -39,6 +39,8 @@ internal sealed class BrokerChannel : IConnectionSink
         _writer = new WireWriter(shard.Buffers);
     }
 
+    public bool IsEnded => _isEnded;
+
     public bool HasRoom => !_isEnded && _inFlight.Count < _options.InFlightMax
         && _connection.UnsentBytes < _options.UnsentBytesMax;
 

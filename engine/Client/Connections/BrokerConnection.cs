@@ -62,7 +62,10 @@ public sealed class BrokerConnection : IConnectionHost, IChannelOwner, IDeadline
     /// <summary>Why the last connection or connect attempt failed; null once a request succeeds.</summary>
     public CloseReason? LastFailure { get; private set; }
 
-    /// <summary>The details if <see cref="LastFailure"/> is Authentication; otherwise null.</summary>
+    /// <summary>
+    /// The details if <see cref="LastFailure"/> is Authentication, or if Kerberos has not reached its KDC;
+    /// otherwise null.
+    /// </summary>
     public string? LoginProblem { get; private set; }
 
     /// <summary>
@@ -128,7 +131,7 @@ public sealed class BrokerConnection : IConnectionHost, IChannelOwner, IDeadline
         }
         _channel = channel;
         _state = State.Open;
-        _setup = new ConnectionSetup(_shard, _options, channel, Watch);
+        _setup = new ConnectionSetup(_shard, _options, channel, Address.Host, Watch);
         _setup.Begin();
         _options.OnConnect?.Invoke(Address, true);
         return channel;
@@ -320,10 +323,11 @@ public sealed class BrokerConnection : IConnectionHost, IChannelOwner, IDeadline
     private void ResetToIdle(CloseReason reason)
     {
         var channel = _channel;
-        LoginProblem = reason == CloseReason.Authentication ? _setup?.Problem ?? channel?.TlsProblem : null;
+        var isRefused = reason == CloseReason.Authentication;
+        LoginProblem = _setup?.Problem ?? (isRefused ? channel?.TlsProblem : null);
         if (LoginProblem is not null)
         {
-            _shard.Trace.Emit(new LoginFailed(Address, LoginProblem));
+            _shard.Trace.Emit(new LoginFailed(Address, LoginProblem) { IsTemporary = !isRefused });
         }
         (_channel, _setup) = (null, null);
         ThrottledUntil = default;

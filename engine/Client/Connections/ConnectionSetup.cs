@@ -12,9 +12,10 @@ namespace Testbed.Client;
 /// <param name="shard">Provides the time and the nonces.</param>
 /// <param name="options">The settings of the connection.</param>
 /// <param name="channel">The channel to prepare.</param>
+/// <param name="host">The name by which the client knows the broker.</param>
 /// <param name="watch">Starts the timeout of a request.</param>
 internal sealed class ConnectionSetup(
-    IShard shard, ConnectionOptions options, BrokerChannel channel, Action<PendingRequest> watch)
+    IShard shard, ConnectionOptions options, BrokerChannel channel, string host, Action<PendingRequest> watch)
 {
     private Instant _renewAt = Instant.Never;
 
@@ -73,10 +74,25 @@ internal sealed class ConnectionSetup(
     private void LogIn()
     {
         IsDone = options.Security.Sasl is null;
-        if (options.Security.Sasl is { } credentials)
+        if (options.Security.Sasl is not { } credentials)
         {
-            var login = new SaslLogin(shard, credentials);
-            Continue(login, login.Begin());
+            return;
+        }
+        var login = new SaslLogin(shard, credentials);
+        if (login.NeedsTicket)
+        {
+            _ = LogInWithTicket(login);
+            return;
+        }
+        Continue(login, login.Begin());
+    }
+
+    private async EngineTask LogInWithTicket(SaslLogin login)
+    {
+        var hasTicket = await login.FetchTicket(host);
+        if (!channel.IsEnded)
+        {
+            Continue(login, hasTicket ? login.Begin() : null);
         }
     }
 
@@ -90,7 +106,7 @@ internal sealed class ConnectionSetup(
         (IsDone, Problem, _renewAt) = (login.Problem is null, login.Problem, login.RenewAt);
         if (!IsDone)
         {
-            channel.Close(CloseReason.Authentication);
+            channel.Close(login.Failure);
         }
     }
 

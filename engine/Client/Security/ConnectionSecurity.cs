@@ -25,6 +25,9 @@ public readonly record struct LoginFailed(NetworkAddress Server, string Problem)
 {
     public string Name => "login-failed";
 
+    /// <summary>True if the KDC has not answered, so that the broker has seen no login.</summary>
+    internal bool IsTemporary { get; init; }
+
     public void Describe(ITraceFields fields)
     {
         fields.Add("server", Server.ToString());

@@ -20,15 +20,20 @@ public sealed class JaasEntry
     /// </summary>
     public const string UnsecuredUser = "unsecuredLoginStringClaim_sub";
 
+    internal const string KerberosModule = "Krb5LoginModule";
+
+    internal const string KerberosExample = $"com.sun.security.auth.module.{KerberosModule} required "
+        + "useKeyTab=true keyTab=\"FILE\" principal=\"NAME@REALM\";";
+
     private const string WordEnds = "=; \t\r\n\"'";
 
     private readonly SortedDictionary<string, string> _options = new(StringComparer.Ordinal);
 
-    private JaasEntry()
-    {
-    }
+    private JaasEntry(string module) => IsOfKerberos = module.Split('.')[^1] == KerberosModule;
 
     public IEnumerable<KeyValuePair<string, string>> Options => _options;
+
+    internal bool IsOfKerberos { get; }
 
     internal IEnumerable<(string Name, string Value)> Extensions =>
         WithPrefix("extension_").Concat(WithPrefix("unsecuredLoginExtension_"));
@@ -40,12 +45,13 @@ public sealed class JaasEntry
     /// <summary>Returns null unless the text is one entry, which ends with a semicolon.</summary>
     public static JaasEntry? Parse(string text)
     {
-        if (Tokens(text) is not [{ IsSign: false }, var flag, .. var rest, { IsSign: true, Text: ";" }]
+        if (Tokens(text)
+                is not [{ IsSign: false } module, var flag, .. var rest, { IsSign: true, Text: ";" }]
             || flag.Text.ToUpperInvariant() is not ("REQUIRED" or "REQUISITE" or "SUFFICIENT" or "OPTIONAL"))
         {
             return null;
         }
-        var entry = new JaasEntry();
+        var entry = new JaasEntry(module.Text);
         for (var at = 0; at < rest.Count; at += 3)
         {
             if (rest.GetRange(at, Math.Min(3, rest.Count - at))
@@ -64,9 +70,12 @@ public sealed class JaasEntry
     public SaslCredentials? Credentials(string mechanism) =>
         (Option("username"), Option("password")) is not ({ } user, { } password) ? null
         : ScramMechanism.Find(mechanism) is not { } scram ? SaslCredentials.Plain(user, password)
-        : string.Equals(Option("tokenauth"), "true", StringComparison.OrdinalIgnoreCase)
+        : IsOn("tokenauth")
             ? SaslCredentials.DelegationToken(scram, user, password)
             : SaslCredentials.Scram(scram, user, password);
+
+    internal bool IsOn(string name) =>
+        string.Equals(Option(name), "true", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns the options whose names have the prefix, without that prefix.</summary>
     internal IEnumerable<(string Name, string Value)> WithPrefix(string prefix) => _options

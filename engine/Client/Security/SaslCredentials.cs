@@ -12,6 +12,8 @@ public sealed class SaslCredentials
     public const string PlainName = "PLAIN";
     public const string BearerName = "OAUTHBEARER";
     public const string Supported = "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER";
+    internal const string KerberosName = "GSSAPI";
+    internal const string AllNames = $"{KerberosName}, {Supported}";
 
     private readonly Func<string?> _secret;
     private Salting? _salting;    // the last result, which is expensive on purpose
@@ -26,6 +28,9 @@ public sealed class SaslCredentials
 
     internal bool IsDelegationToken { get; private init; }
 
+    /// <summary>Null unless the mechanism is GSSAPI.</summary>
+    internal TicketSource? Tickets { get; private init; }
+
     /// <summary>The fields that follow a bearer token, each with its separator (KIP-342).</summary>
     internal string Extensions { get; private init; } = "";
 
@@ -33,7 +38,7 @@ public sealed class SaslCredentials
     internal string? Secret => _secret();
 
     public static bool IsSupported(string mechanism) =>
-        mechanism is PlainName or BearerName || ScramMechanism.Find(mechanism) is not null;
+        mechanism is PlainName or BearerName or KerberosName || ScramMechanism.Find(mechanism) is not null;
 
     public static SaslCredentials Plain(string user, string password) => new(PlainName, user, () => password);
 
@@ -54,6 +59,9 @@ public sealed class SaslCredentials
         Extensions = string.Concat(
             jaas?.Extensions.Select(static it => $"{it.Name}={it.Value}\u0001") ?? []),
     };
+
+    internal static SaslCredentials Kerberos(TicketSource tickets) =>
+        new(KerberosName, "", static () => null) { Tickets = tickets };
 
     internal byte[] SaltedPassword(ScramMechanism mechanism, byte[] salt, int iterations)
     {

@@ -24,6 +24,7 @@ public sealed class SaslLogin(IShard shard, SaslCredentials credentials)
     private Instant _sentAt;
     private string _first = "";           // SCRAM's first message without its header
     private byte[]? _serverSignature;     // expected in SCRAM's last message
+    private KerberosResult? _ticket;      // set from FetchTicket until the broker has proved its key
 
     /// <summary>Why the login has failed; null while it runs and after a success.</summary>
     public string? Problem { get; private set; }
@@ -32,6 +33,12 @@ public sealed class SaslLogin(IShard shard, SaslCredentials credentials)
     /// When the connection must log in again, shortly before its session expires (KIP-368).
     /// </summary>
     public Instant RenewAt { get; private set; } = Instant.Never;
+
+    /// <summary>True if <see cref="FetchTicket"/> must come before <see cref="Begin"/>.</summary>
+    internal bool NeedsTicket => credentials.Tickets is not null;
+
+    /// <summary>The reason for closing after a failure. Clients retry after an outage of the KDC.</summary>
+    internal CloseReason Failure { get; private set; } = CloseReason.Authentication;
 
     public IRequest Begin() => new SaslHandshakeRequest { Mechanism = credentials.Mechanism };
 
@@ -42,12 +49,23 @@ public sealed class SaslLogin(IShard shard, SaslCredentials credentials)
             ? OnHandshake(handshake)
             : OnChallenge((SaslAuthenticateResponse)response);
         _sentAt = shard.Now;
-        return message is null
-            ? null
-            : new SaslAuthenticateRequest { AuthBytes = Encoding.UTF8.GetBytes(message) };
+        return message is null ? null : new SaslAuthenticateRequest { AuthBytes = message };
     }
 
-    private string? OnHandshake(SaslHandshakeResponse response)
+    /// <summary>Gets the Kerberos ticket for the broker's host. Returns false after a failure.</summary>
+    internal async EngineTask<bool> FetchTicket(string host)
+    {
+        Invariant.Assert(_ticket is null);
+        _ticket = await credentials.Tickets!(shard, host);
+        Invariant.Assert(_ticket.Context is null != _ticket.Problem is null);
+        Problem = _ticket.Problem;
+        Failure = _ticket.IsTemporary ? CloseReason.Unreachable : Failure;
+        return Problem is null;
+    }
+
+    private static byte[] Bytes(string message) => Encoding.UTF8.GetBytes(message);
+
+    private byte[]? OnHandshake(SaslHandshakeResponse response)
     {
         if (response.ErrorCode != ErrorCode.None)
         {
@@ -56,22 +74,30 @@ public sealed class SaslLogin(IShard shard, SaslCredentials credentials)
                     + string.Join(", ", response.Mechanisms)
                 : "the listener does not use SASL; set security.protocol to PLAINTEXT or SSL");
         }
+        if (NeedsTicket)
+        {
+            return _ticket?.Token ?? Fail("GSSAPI needs a ticket; log in through a BrokerConnection");
+        }
         if (_scram is not null)
         {
             _first = $"n={ScramText.Escape(credentials.User)},r={ScramText.NewNonce(shard)}"
                 + (credentials.IsDelegationToken ? ",tokenauth=true" : "");
-            return "n,," + _first;
+            return Bytes("n,," + _first);
         }
         return credentials.Secret is not { } secret ? Fail("no valid OAuth token is available")
-            : credentials.Mechanism == SaslCredentials.PlainName ? $"\0{credentials.User}\0{secret}"
-            : $"n,,\u0001auth=Bearer {secret}\u0001{credentials.Extensions}\u0001";
+            : credentials.Mechanism == SaslCredentials.PlainName ? Bytes($"\0{credentials.User}\0{secret}")
+            : Bytes($"n,,\u0001auth=Bearer {secret}\u0001{credentials.Extensions}\u0001");
     }
 
-    private string? OnChallenge(SaslAuthenticateResponse response)
+    private byte[]? OnChallenge(SaslAuthenticateResponse response)
     {
         if (response.ErrorCode != ErrorCode.None)
         {
             return Fail(response.ErrorMessage ?? response.ErrorCode.KafkaName());
+        }
+        if (_ticket is not null)
+        {
+            return ChooseLayer(response.AuthBytes.Span);
         }
         var challenge = Encoding.UTF8.GetString(response.AuthBytes.Span);
         if (_scram is null && challenge.Length > 0)
@@ -94,7 +120,16 @@ public sealed class SaslLogin(IShard shard, SaslCredentials credentials)
         return null;
     }
 
-    private string? Prove(ScramMechanism scram, string challenge)
+    /// <summary>Only a broker with the service's key can sign the offer, so the offer proves it.</summary>
+    private byte[]? ChooseLayer(ReadOnlySpan<byte> offer)
+    {
+        using var context = _ticket!.Context!;
+        _ticket = null;
+        return (KerberosLayers.AllowsNone(context.Unwrap(offer)) ? context.Wrap(KerberosLayers.None) : null)
+            ?? Fail("the broker could not prove that it has the key of its Kerberos principal");
+    }
+
+    private byte[]? Prove(ScramMechanism scram, string challenge)
     {
         if (ScramText.Value(challenge, "r") is not { } nonce
             || !nonce.StartsWith(ScramText.Value(_first, "r")!, StringComparison.Ordinal)
@@ -109,11 +144,12 @@ public sealed class SaslLogin(IShard shard, SaslCredentials credentials)
         var final = $"c=biws,r={nonce}";
         var messages = $"{_first},{challenge},{final}";
         _serverSignature = scram.Sign(scram.ServerKey(salted), messages);
-        return $"{final},p={Convert.ToBase64String(scram.Proof(salted, messages))}";
+        return Bytes($"{final},p={Convert.ToBase64String(scram.Proof(salted, messages))}");
     }
 
-    private string? Fail(string problem)
+    private byte[]? Fail(string problem)
     {
+        _ticket?.Context?.Dispose();
         Problem = problem;
         return null;
     }

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using Testbed.Client;
 using Testbed.Foundation;
 
 namespace Testbed.Node.Settings;
@@ -25,6 +26,19 @@ public interface ISecurityProvider
     /// <param name="dynamic">The broker's complete dynamic config.</param>
     /// <param name="isTrial">True to check the config without using it.</param>
     string? Reconfigure(IEnumerable<KeyValuePair<string, string>> dynamic, bool isTrial);
+}
+
+/// <summary>The part of an <see cref="ISecurityProvider"/> that serves GSSAPI.</summary>
+internal interface IKerberosProvider
+{
+    /// <summary>Called once for each listener at which the node logs in with GSSAPI.</summary>
+    TicketSource TicketsFor(ListenerSecurity listener);
+
+    /// <summary>
+    /// Called with the first message of a client. It needs no KDC, and completes within
+    /// <see cref="Limits.KerberosWaitMs"/>.
+    /// </summary>
+    EngineOp<KerberosResult> CheckTicket(IShard shard, ListenerSecurity listener, byte[] token);
 }
 
 /// <summary>The result of checking a bearer token.</summary>

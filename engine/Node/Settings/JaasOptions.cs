@@ -11,9 +11,15 @@ internal static class JaasOptions
     /// <summary>Returns the names of the options that have no effect for this mechanism.</summary>
     public static IEnumerable<string> Unused(ListenerSecurity listener, string mechanism) =>
         from option in listener.JaasOf(mechanism)?.Options ?? []
-        where !IsOfPasswords(option.Key)
+        where mechanism == SaslCredentials.KerberosName ? !IsOfKerberos(option) : !IsOfPasswords(option.Key)
             && !(mechanism == SaslCredentials.BearerName && IsOfTokens(listener, option.Key))
         select option.Key;
+
+    /// <summary>A node always keeps its keys, reads krb5.conf again and renews its tickets.</summary>
+    private static bool IsOfKerberos(KeyValuePair<string, string> option) => option.Value == "false"
+        || option.Key is "useKeyTab" or "keyTab" or "principal" or "serviceName" or "useTicketCache"
+            or "ticketCache" or "storeKey" or "doNotPrompt" or "refreshKrb5Config" or "renewTGT"
+            or "isInitiator";
 
     private static bool IsOfPasswords(string name) =>
         name is "username" or "password" or "tokenauth" || name.StartsWith("user_", StringComparison.Ordinal);

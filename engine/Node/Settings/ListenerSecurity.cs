@@ -32,13 +32,17 @@ public sealed class ListenerSecurity(string name, SecurityProtocol protocol, Set
     /// </summary>
     public string? LoginMechanism { get; internal set; }
 
-    /// <summary>The mechanisms that the listener offers. Kerberos is not implemented.</summary>
+    /// <summary>The mechanisms that the listener offers. GSSAPI needs its JAAS entry.</summary>
     public IReadOnlyList<string> Mechanisms => field ??=
     [
         .. SettingValues.Split(Text("sasl.enabled.mechanisms"))
             .Select(static one => one.ToUpperInvariant())
-            .Where(static one => one != "GSSAPI"),
+            .Where(one => one != SaslCredentials.KerberosName || HasKerberosEntry),
     ];
+
+    internal bool HasKerberosEntry => JaasOf(SaslCredentials.KerberosName) is { IsOfKerberos: true };
+
+    internal bool OffersOnlyKerberos => protocol.UsesSasl() && Mechanisms is [SaslCredentials.KerberosName];
 
     /// <summary>True if OAUTHBEARER is offered without keys, so that a login proves nothing.</summary>
     internal bool AcceptsUnsignedTokens =>

@@ -66,8 +66,7 @@ public static class NodeSettingsReader
         checker.WarnAbout(security);
         if (errors.Count > 0)
         {
-            var kerberos = securityReader.KerberosErrors;
-            return new SettingsReading(null, warnings, errors) { KerberosErrors = kerberos };
+            return new SettingsReading(null, warnings, errors);
         }
         var settings = new NodeSettings(values, listeners, told, controllers, voters)
         {
@@ -128,8 +127,4 @@ public static class NodeSettingsReader
 /// null if there is an error.
 /// </summary>
 public sealed record SettingsReading(
-    NodeSettings? Settings, IReadOnlyList<string> Warnings, IReadOnlyList<string> Errors)
-{
-    /// <summary>The errors whose cause is that the node would need Kerberos.</summary>
-    internal IReadOnlyList<string> KerberosErrors { get; init; } = [];
-}
+    NodeSettings? Settings, IReadOnlyList<string> Warnings, IReadOnlyList<string> Errors);

@@ -16,9 +16,6 @@ internal sealed class SecurityReader(
     private const string InterBrokerProtocol = "security.inter.broker.protocol";
     private const string InterBrokerListener = "inter.broker.listener.name";
 
-    /// <summary>The errors whose cause is that a listener or a login would need Kerberos.</summary>
-    public List<string> KerberosErrors { get; } = [];
-
     /// <param name="brokers">The listeners for clients and other brokers.</param>
     /// <param name="controllers">This node's controller listeners.</param>
     /// <param name="hasPeers">False if the settings name no quorum, so that no other node can join.</param>
@@ -86,20 +83,21 @@ internal sealed class SecurityReader(
     private void CheckServer(ListenerSecurity listener)
     {
         var enabled = listener.Text("sasl.enabled.mechanisms")!;
-        var hasKerberos = enabled.Contains("GSSAPI", StringComparison.OrdinalIgnoreCase);
+        var lacksEntry =
+            enabled.Contains(KerberosName, StringComparison.OrdinalIgnoreCase) && !listener.HasKerberosEntry;
         if (listener.Mechanisms.Count == 0 || !listener.Mechanisms.All(IsSupported))
         {
-            AddError(
-                $"sasl.enabled.mechanisms={enabled}: listener {listener.Name} can offer {Supported}; "
-                    + "Kerberos (GSSAPI) is not implemented",
-                needsKerberos: hasKerberos && listener.Mechanisms.Count == 0);
+            errors.Add($"sasl.enabled.mechanisms={enabled}: listener {listener.Name} can offer {Supported}, "
+                + $"and GSSAPI with {KerberosEntry(listener)}");
             return;
         }
-        if (hasKerberos)
+        if (lacksEntry)
         {
-            warnings.Add(
-                $"listener {listener.Name} does not offer GSSAPI, because Kerberos is not implemented");
+            warnings.Add($"listener {listener.Name} does not offer GSSAPI without {KerberosEntry(listener)}");
         }
+        var misplaced = listener.Own(KerberosName, "sasl.kerberos.");
+        warnings.AddRange(values.Names.Where(it => it.StartsWith(misplaced, StringComparison.Ordinal)).Select(
+            it => $"{it} is ignored, as in Kafka; write {listener.Own(ListenerPrefix.Remove(it))}"));
         foreach (var mechanism in listener.Mechanisms)
         {
             CheckMechanism(listener, mechanism);
@@ -217,12 +215,15 @@ internal sealed class SecurityReader(
             listener is { IsServed: true, Mechanisms: [_, ..] own } ? string.Join(", ", own) : Supported;
         if (!IsSupported(mechanism) || (listener.IsServed && !listener.Mechanisms.Contains(mechanism)))
         {
-            AddError(
-                $"{setting}={mechanism}: nodes log in at listener {listener.Name} with this mechanism; "
-                    + $"choose one of {offered}",
-                needsKerberos: mechanism == "GSSAPI");
+            errors.Add($"{setting}={mechanism}: nodes log in at listener {listener.Name} with this "
+                + $"mechanism; choose one of {offered}");
         }
-        else if (mechanism != BearerName && listener.JaasOf(mechanism)?.Credentials(mechanism) is null)
+        else if (mechanism == KerberosName && !listener.HasKerberosEntry)
+        {
+            errors.Add($"{setting}={mechanism}: choose one of {Supported}, or set {KerberosEntry(listener)}");
+        }
+        else if (mechanism is not (BearerName or KerberosName)
+            && listener.JaasOf(mechanism)?.Credentials(mechanism) is null)
         {
             errors.Add($"{listener.Own(mechanism, ListenerSecurity.Jaas)} needs the username and password "
                 + $"with which this node logs in at other nodes, unless KAFKA_OPTS names a JAAS file; "
@@ -230,6 +231,9 @@ internal sealed class SecurityReader(
         }
         listener.LoginMechanism = mechanism;
     }
+
+    private static string KerberosEntry(ListenerSecurity listener) =>
+        $"{listener.Own(KerberosName, ListenerSecurity.Jaas)}={JaasEntry.KerberosExample}";
 
     private void CheckAuthorizer(SecuritySettings settings)
     {
@@ -250,15 +254,6 @@ internal sealed class SecurityReader(
         if (values.Given.TryGetValue(Everyone, out var text) && !bool.TryParse(text, out _))
         {
             errors.Add($"{Everyone}={text}: allowed are true and false");
-        }
-    }
-
-    private void AddError(string error, bool needsKerberos)
-    {
-        errors.Add(error);
-        if (needsKerberos)
-        {
-            KerberosErrors.Add(error);
         }
     }
 }

@@ -15,8 +15,6 @@ internal static class NodeObstacles
 {
     private const int MagicPosition = 16;
     private const string Edit = "Change the setting before Testbed starts";
-    private const string DefaultMechanism =
-        "sasl.enabled.mechanisms and sasl.mechanism.* are GSSAPI unless they are set";
 
     /// <param name="file">The node's server.properties.</param>
     /// <param name="clusterId">The id of the running cluster; null if it has not responded.</param>
@@ -39,20 +37,14 @@ internal static class NodeObstacles
         var reading = NodeSettingsReader.Read(
             [.. given.Where(it => IsNew(it.Key) || Setting.NodeTable.Find(it.Key)?.IsIgnored != true)],
             Environment.MachineName);
-        var hasKerberos = known.Exists(static it => it.Kind == "kerberos");
-        var errors = reading.Errors.Where(it => IsNew(it) && !(hasKerberos && NeedsKerberos(it)));
         return
         [
             .. known,
-            .. errors.Select(it => NeedsKerberos(it)
-                ? SettingObstacles.Kerberos(file, DefaultMechanism)
-                : new Obstacle("setting", file, it, Edit)),
+            .. reading.Errors.Where(IsNew).Select(it => new Obstacle("setting", file, it, Edit)),
             .. reading.Warnings.Where(IsNew)
                 .Select(it => new Obstacle("setting", file, it, "Check that you do not rely on it", false)),
             .. reading.Settings is { } settings ? OfFiles(file, settings, clusterId) : [Unchecked(file)],
         ];
-
-        bool NeedsKerberos(string error) => reading.KerberosErrors.Contains(error);
 
         bool IsNew(string text) => !known.Exists(it => text.Split('=', ' ')[0] == it.Problem.Split('=')[0]);
     }
@@ -70,6 +62,10 @@ internal static class NodeObstacles
         if (security.Load(settings.Security) is { } error)
         {
             yield return new("setting", file, error.Message, $"{Edit}, or run this check on the node itself");
+        }
+        foreach (var (_, _, problem, _) in security.TicketTroubles)
+        {
+            yield return new("setting", file, problem, "Run this check again when the KDC answers");
         }
         var ofData = settings.AllDirectories.SelectMany(it => OfDirectory(it, settings.NodeId, clusterId));
         foreach (var obstacle in ofData)

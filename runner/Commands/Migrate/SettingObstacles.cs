@@ -41,21 +41,14 @@ internal static class SettingObstacles
             $"{config.Name} is a dynamic config, but Testbed reads it only from the node's file",
             "Put it into server.properties, restart Kafka, and delete the dynamic config");
 
-    public static Obstacle Kerberos(string place, string use) => new(
-        "kerberos",
-        place,
-        $"{use}: Testbed has no Kerberos",
-        "Move clients and nodes to SCRAM, OAUTHBEARER or client certificates, and enable only these");
-
     private static Obstacle? Of(string place, string name, string text)
     {
         // A JAAS entry has passwords after its class.
         var value = name.EndsWith("sasl.jaas.config", StringComparison.Ordinal) ? text.Split()[0] : text;
         var (setting, entry) = (ListenerPrefix.Remove(name), $"{name}={value}");
-        if (setting.Split('.') is ["sasl", "enabled" or "mechanism", ..]
-            && value.Contains("GSSAPI", StringComparison.OrdinalIgnoreCase))
+        if (setting == ListenerSecurity.Jaas && JaasEntry.Parse(text) is { IsOfKerberos: true })
         {
-            return Kerberos(place, entry);
+            return null;    // the class comes with Java, not with Kafka
         }
         if (name == UnservedData.TieredBroker && bool.TryParse(value, out var isOn) && isOn)
         {

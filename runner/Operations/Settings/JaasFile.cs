@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Text.RegularExpressions;
 using Testbed.Client;
+using Testbed.Net;
 using Testbed.Node.Settings;
 
 namespace Testbed.Runner.Serving;
@@ -41,6 +42,7 @@ internal static class JaasFile
         var listeners = Listeners(settings, SecurityProtocols.UsesSasl).ToList();
         if (listeners.Count == 0 || Sections(environment.GetValueOrDefault(Variable)) is not { } sections)
         {
+            ApplyKerberosFlags(environment.GetValueOrDefault(Variable), settings);
             return given;
         }
         var added =
@@ -53,7 +55,9 @@ internal static class JaasFile
             let name = $"{ListenerSecurity.Prefix}{listener}.{mechanism}.{ListenerSecurity.Jaas}"
             where settings.TryAdd(name, entry.Value)
             select KeyValuePair.Create(name, entry.Value);
-        return [.. given, .. added];
+        KeyValuePair<string, string>[] all = [.. given, .. added];
+        ApplyKerberosFlags(environment.GetValueOrDefault(Variable), settings);
+        return all;
     }
 
     /// <summary>Gives a SASL client without sasl.jaas.config the entry of the section KafkaClient.</summary>
@@ -66,6 +70,29 @@ internal static class JaasFile
                 ?.FirstOrDefault(static one => one.Groups["name"].Value == "KafkaClient") is { } section)
         {
             settings[ListenerSecurity.Jaas] = section.Groups["body"].Value;
+        }
+        ApplyKerberosFlags(Environment.GetEnvironmentVariable(Variable), settings);
+    }
+
+    private static void ApplyKerberosFlags(string? javaFlags, Dictionary<string, string> settings)
+    {
+        if (!settings.Values.Any(static it => JaasEntry.Parse(it) is { IsOfKerberos: true }))
+        {
+            return;
+        }
+        foreach (var flag in Words(javaFlags))
+        {
+            if (flag.Split('=', 2) is ["-Djava.security.krb5.conf", var path])
+            {
+                KerberosLibrary.UseConfig(File.Exists(path)
+                    ? Path.GetFullPath(path)
+                    : throw new CommandException($"{Variable} has {flag}, but that file does not exist"));
+            }
+            else if (flag.Split('=')[0] is "-Djava.security.krb5.realm" or "-Djava.security.krb5.kdc")
+            {
+                throw new CommandException(
+                    $"{Variable} has {flag}, which Testbed would not apply; move it into krb5.conf");
+            }
         }
     }
 
@@ -119,6 +146,7 @@ internal static class JaasFile
         "PlainLoginModule" => ["plain"],
         "ScramLoginModule" => ["scram-sha-256", "scram-sha-512"],
         "OAuthBearerLoginModule" => ["oauthbearer"],
+        JaasEntry.KerberosModule => ["gssapi"],
         _ => [],
     };
 

@@ -223,6 +223,10 @@ internal sealed class WebLogin(WebSettings settings, NodeHost node, WebSessions 
                 return;
             }
         }
+        if (Listener.OffersOnlyKerberos)
+        {
+            throw WebCall.Refusal(403, $"HTTP has no Kerberos; let listener {Listener.Name} offer SCRAM too");
+        }
         call.Http.Response.Headers.WWWAuthenticate = Challenge;
         throw WebCall.Refusal(401, $"log in with a user and password of listener {Listener.Name}");
     });
@@ -253,6 +257,7 @@ internal sealed class WebLogin(WebSettings settings, NodeHost node, WebSessions 
             return [];
         }
         return Listener.Mechanisms
+            .Where(static it => it != SaslCredentials.KerberosName)
             .OrderBy(it => it != sessions.Mechanisms.GetValueOrDefault(user))
             .Select(it => it == SaslCredentials.BearerName
                 ? user == "token" ? SaslCredentials.Bearer(() => secret) : null

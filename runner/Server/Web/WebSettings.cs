@@ -139,12 +139,13 @@ public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecu
     /// Orders listeners by strictness. Among PLAINTEXT listeners the one between brokers comes first, because
     /// a container often cannot reach the others. Secured listeners may differ in their users.
     /// </summary>
-    private static (bool, bool, bool, bool, bool) Rank(
+    private static (bool, bool, bool, bool, bool, bool) Rank(
         NodeSettings node, ListenerSecurity listener, bool needsCertificate) => (
         listener.Protocol.UsesSasl() && !listener.AcceptsUnsignedTokens,
         needsCertificate,
         listener.Protocol.UsesSasl(),
         listener.Protocol.UsesTls(),
+        !listener.OffersOnlyKerberos,
         listener.Protocol == SecurityProtocol.Plaintext && listener.Name == node.Security.InterBroker?.Name);
 
     private static (IPEndPoint Endpoint, bool IsHttps, string Host) Parse(string name, string text)

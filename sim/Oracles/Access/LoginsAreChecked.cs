@@ -27,7 +27,11 @@ internal sealed class LoginsAreChecked(World world, Plan plan, AccessVersions ve
     /// <summary>The passwords of super users never change, so brokers must always accept them.</summary>
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
-        if (happened is LoginFailed { Server.Port: NodeProperties.Port } failed
+        if (happened is LoginFailed { IsTemporary: true } lost && !world.Kdc.TryTakeOutage(node))
+        {
+            Fail(node, $"a login at {lost.Server} has failed although the KDC has answered: {lost.Problem}");
+        }
+        if (happened is LoginFailed { Server.Port: NodeProperties.Port, IsTemporary: false } failed
             && !world.Damage.IsInMetadata && !IsTenant(node))
         {
             Fail(node, $"{failed.Server} refused the right password of a super user: {failed.Problem}");

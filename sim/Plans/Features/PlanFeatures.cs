@@ -136,6 +136,11 @@ internal static class PlanFeatures
         // These come last, so that their topic gets no tiny uploads, and no fault strands their connections.
         new("large-batches", OneIn: 3, FullSizeDraw.AddLargeBatches),
         new("many-connections", OneIn: 12, FullSizeDraw.AddManyConnections),
+        new("kerberos", OneIn: 4, KerberosDraw.AddTo)
+        {
+            NeedsSecurity = true,
+            Marks = [new("ticket-delayed", 2_000), new("ticket-unavailable", 2_000)],
+        },
         new(EventBudget, OneIn: 1, static (plan, _) => plan with { EventsMax = EventsMax }),
     ];
 

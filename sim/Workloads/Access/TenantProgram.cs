@@ -121,6 +121,10 @@ internal sealed class TenantProgram(
         var login = new SaslLogin(client.Shard, Credentials(NewestGeneration));
         var reauthMs = whole.Security!.ReauthMs;
         var outlasts = reauthMs is > 0 and <= ExpiryWaitMsMax && _random.Chance(1, 2);
+        if (login.NeedsTicket && !await login.FetchTicket(connection.Address.Host))
+        {
+            return;
+        }
         var next = login.Begin();
         for (var steps = outlasts ? int.MaxValue : _random.Below(3); steps > 0 && next is not null; steps--)
         {
@@ -157,6 +161,10 @@ internal sealed class TenantProgram(
     private async EngineTask<bool> LogIn(BrokerConnection connection, SaslCredentials credentials)
     {
         var login = new SaslLogin(client.Shard, credentials);
+        if (login.NeedsTicket && !await login.FetchTicket(connection.Address.Host))
+        {
+            return false;
+        }
         for (var next = login.Begin(); next is not null;)
         {
             if (await Step(connection, next) is not { } response)

@@ -41,7 +41,7 @@ internal sealed class TenantSession(
         {
             await client.Shard.Delay(_random.Between(1, _plan.PauseMsMax));
         }
-        if (connection.LoginProblem is { } problem)
+        if (connection is { LoginProblem: { } problem, LastFailure: CloseReason.Authentication })
         {
             // If a broker accepts a wrong SCRAM proof, the client rejects the broker's signature.
             var isAccepted = problem.Contains("could not prove", StringComparison.Ordinal);

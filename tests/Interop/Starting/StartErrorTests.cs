@@ -146,7 +146,8 @@ public sealed class StartErrorTests(BrokerFixture fixture) : IClassFixture<Broke
     [InlineData(
         "listeners=SASL_SSL://127.0.0.1:0",
         "error: sasl.enabled.mechanisms=GSSAPI: listener SASL_SSL can offer PLAIN, SCRAM-SHA-256, "
-            + "SCRAM-SHA-512 and OAUTHBEARER; Kerberos (GSSAPI) is not implemented")]
+            + "SCRAM-SHA-512 and OAUTHBEARER, and GSSAPI with "
+            + "listener.name.sasl_ssl.gssapi.sasl.jaas.config=" + Testbed.Client.JaasEntry.KerberosExample)]
     public async Task A_bad_value_is_named_with_what_is_allowed(string setting, string expected)
     {
         using var folder = await UsedDirectory();

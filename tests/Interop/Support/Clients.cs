@@ -17,6 +17,7 @@ internal static class Clients
     public const string Chromium = "Chromium";
     public const string Prometheus = "Prometheus";
     public const string FakeTime = "libfaketime";
+    public const string Kdc = "A Kerberos KDC";
     public const string Sql = "PostgreSQL, MariaDB or a driver";
 
     public const string FakeTimeLibrary = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
@@ -48,6 +49,8 @@ internal static class Clients
         new(Sql, "apt-get install postgresql mariadb-server-core python3-psycopg python3-pymysql", true,
             new(() => Directory.Exists("/usr/lib/postgresql") && File.Exists("/usr/sbin/mariadbd")
                 && Imports("psycopg, pymysql"))),
+        new(Kdc, "apt-get install krb5-kdc krb5-admin-server krb5-user libsasl2-modules-gssapi-mit", false,
+            new(() => File.Exists("/usr/sbin/kadmin.local") && OnPath("kinit"))),
         new(JavaTools, KafkaLauncher.Install, false,
             new(() => KafkaLauncher.Path is not null && OnPath("java"))),
     ];

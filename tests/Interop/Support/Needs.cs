@@ -25,6 +25,7 @@ internal enum Need
     FakeTime = 1 << 13,
     S3 = 1 << 14,
     Sql = 1 << 15,
+    Kdc = 1 << 16,
     Podman = 1 << 20,
 }
 
@@ -50,6 +51,7 @@ internal static class Needs
         Need.Prometheus => Clients.Find(Clients.Prometheus).SkipReason,
         Need.FakeTime => Clients.Find(Clients.FakeTime).SkipReason,
         Need.Sql => Clients.Find(Clients.Sql).SkipReason,
+        Need.Kdc => Clients.Find(Clients.Kdc).SkipReason,
         Need.S3 => S3Server.Absence,
         _ => throw new ArgumentOutOfRangeException(nameof(need)),
     };

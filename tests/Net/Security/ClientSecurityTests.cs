@@ -14,10 +14,16 @@ public sealed class ClientSecurityTests
     private const string Sasl = "security.protocol=SASL_PLAINTEXT";
     private const string Plain = "sasl.mechanism=PLAIN";
     private const string Bearer = "sasl.mechanism=OAUTHBEARER";
+    private const string Kerberos = "sasl.jaas.config=Krb5LoginModule required useKeyTab=true ";
 
     [Theory]
     [InlineData("allowed are", "security.protocol=TLS")]
-    [InlineData("GSSAPI: supported are", Sasl)]
+    [InlineData("GSSAPI, the default, needs sasl.jaas.config", Sasl)]
+    [InlineData("NTLM: supported are GSSAPI, PLAIN", Sasl, "sasl.mechanism=NTLM")]
+    [InlineData("needs sasl.kerberos.service.name", Sasl, Kerberos + ";")]
+    [InlineData("keep only one", Sasl, Kerberos + "serviceName=a;", "sasl.kerberos.service.name=b")]
+    [InlineData("needs a keytab and a principal", Sasl, Kerberos + "serviceName=a;")]
+    [InlineData("keyTab=lost cannot be read", Sasl, Kerberos + "serviceName=a principal=b keyTab=lost;")]
     [InlineData("needs a username and a password", Sasl, Plain)]
     [InlineData("is malformed", Sasl, Plain, $"sasl.jaas.config=Module required password=\"{Password}\"")]
     [InlineData("needs sasl.oauthbearer.token.endpoint.url", Sasl, Bearer)]

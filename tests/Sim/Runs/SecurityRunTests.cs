@@ -1,9 +1,11 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Requests;
 using Testbed.Sim;
+using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
 using Testbed.Sim.Shrink;
@@ -59,6 +61,7 @@ public sealed class SecurityRunTests
     [InlineData(LoginMechanism.Plain)]
     [InlineData(LoginMechanism.ScramSha256)]
     [InlineData(LoginMechanism.Bearer)]
+    [InlineData(LoginMechanism.Kerberos)]
     public void A_cluster_logs_in_and_neither_plan_nor_trace_has_a_password(LoginMechanism mechanism)
     {
         var plan = Small with
@@ -73,6 +76,36 @@ public sealed class SecurityRunTests
         Assert.Contains("client.access-allowed", run.World.Trace.Marks.Keys);
         Assert.Contains("client.reauthenticated", run.World.Trace.Marks.Keys);
         Assert.DoesNotContain(lines, static line => line.Contains("secret-", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(false, "ticket-delayed")]
+    [InlineData(true, "ticket-unavailable")]
+    public void A_cluster_forms_and_serves_after_trouble_of_its_KDC(bool isDead, string mark)
+    {
+        var run = new PlanRun(Small with
+        {
+            DurationMs = 9_000,
+            Security = Small.Security! with { Mechanism = LoginMechanism.Kerberos },
+            Nodes = [new NodePlan { Id = 1 }, new NodePlan { Id = 2 }],
+            Faults =
+            [
+                new KdcFault(isDead, ExtraMs: 300, ForMs: 1_500) { Id = 1 },
+                new KdcFault(isDead, ExtraMs: 300, ForMs: 2_500) { Id = 2, AtMs = 5_000 },
+            ],
+        });
+        Assert.Null(run.Run().Violation);
+        Assert.Contains(mark, run.World.Trace.Marks.Keys);
+        Assert.Contains("client.access-allowed", run.World.Trace.Marks.Keys);
+    }
+
+    [Fact]
+    public void A_login_that_blames_a_sound_KDC_shows()
+    {
+        var run = new PlanRun(Small with { Clients = [] });
+        run.World.At(new Instant(0).PlusMs(500), () => run.World.Node(new NodeId(SmallPlan.Broker)).Shard!
+            .Trace.Emit(new LoginFailed(new("other", 1), "no ticket") { IsTemporary = true }));
+        AssertBroken(run, "A1", "although the KDC has answered");
     }
 
     [Fact]

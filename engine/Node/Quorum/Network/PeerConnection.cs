@@ -32,6 +32,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     private PeerRequest? _loginStep;    // the login's or negotiation's request in flight
     private BrokerVersions? _versions;
     private bool _isAnswered;
+    private bool _awaitsTicket;
     private IConnection? _connection;
     private int _asked;
 
@@ -72,7 +73,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
         var pending = new PeerRequest(call, QuorumWire.Write(call)) { CorrelationId = _asked };
         _asked = unchecked(_asked + 1) & int.MaxValue;
         _open.Enqueue(pending);
-        if (_connection is not null && _loginStep is null)
+        if (_connection is not null && _loginStep is null && !_awaitsTicket)
         {
             Send(pending);
         }
@@ -86,7 +87,12 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
             connection.Close(CloseReason.Timeout);
             return this;
         }
-        Continue(DoubtsVersions ? new ApiVersionsRequest() : _login?.Begin());
+        if (_login is { NeedsTicket: true })
+        {
+            _ = BeginWithTicket(_login);
+            return this;
+        }
+        Begin();
         return this;
     }
 
@@ -120,10 +126,10 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
 
     void IConnectionSink.OnClosed(CloseReason reason)
     {
-        if (reason == CloseReason.Authentication
-            && (_login?.Problem ?? _connection!.TlsProblem) is { } problem)
+        var isRefused = reason == CloseReason.Authentication;
+        if ((_login?.Problem ?? (isRefused ? _connection!.TlsProblem : null)) is { } problem)
         {
-            _shard.Trace.Emit(new LoginFailed(_address, problem));
+            _shard.Trace.Emit(new LoginFailed(_address, problem) { IsTemporary = !isRefused });
         }
         DoubtsVersions |= reason == CloseReason.Remote && !_isAnswered;
         _frames.Release();
@@ -132,13 +138,26 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
 
     void IDeadlineSink<PeerRequest>.OnDeadline(PeerRequest row) => Close(CloseReason.Timeout);
 
+    private async EngineTask BeginWithTicket(SaslLogin login)
+    {
+        _awaitsTicket = true;
+        await login.FetchTicket(_address.Host);
+        _awaitsTicket = false;
+        if (!HasEnded)
+        {
+            Begin();
+        }
+    }
+
+    private void Begin() => Continue(DoubtsVersions ? new ApiVersionsRequest() : _login?.Begin());
+
     /// <summary>Sends the next request of the login, or else the requests that have waited for it.</summary>
     private void Continue(IRequest? step)
     {
         _loginStep = step is null ? null : new PeerRequest(null, step) { Version = SaslLogin.Version };
         if (_login?.Problem is not null)
         {
-            Close(CloseReason.Authentication);
+            Close(_login.Failure);
             return;
         }
         foreach (var pending in _loginStep is null ? _open.ToArray() : [_loginStep])

@@ -57,6 +57,9 @@ internal sealed class NodeSecurity : IMetadataWatcher
     public ISecurityProvider Provider =>
         _provider ?? throw new InvariantException("TLS and OAUTHBEARER need a security provider");
 
+    public IKerberosProvider Kerberos =>
+        _provider as IKerberosProvider ?? throw new InvariantException("GSSAPI needs a NodeHost");
+
     private ImmutableSortedDictionary<string, string> OwnConfig =>
         _node.Image.Configs(BrokerConfigs.ResourceOf(_node.Settings.NodeId));
 
@@ -109,6 +112,8 @@ internal sealed class NodeSecurity : IMetadataWatcher
         Sasl = listener?.LoginMechanism is not { } mechanism ? null
             : mechanism == SaslCredentials.BearerName
                 ? SaslCredentials.Bearer(() => Provider.TokenFor(listener), listener.JaasOf(mechanism))
+            : mechanism == SaslCredentials.KerberosName
+                ? SaslCredentials.Kerberos(Kerberos.TicketsFor(listener))
             : listener.JaasOf(mechanism)!.Credentials(mechanism)!,
     };
 }

@@ -31,10 +31,18 @@ internal sealed class SaslListener(IShard shard, NodeSecurity security, Listener
         Number(listener, Setting.Sasl.ConnectionFailedAuthenticationDelayMs.Name);
 
     /// <summary>Returns the function that answers each message of one login with this mechanism.</summary>
-    public Func<string, SaslStep> Begin(string mechanism) =>
-        ScramMechanism.Find(mechanism) is { } scram ? new ScramServer(shard, scram, _scramUsers).Answer
-        : mechanism == SaslCredentials.PlainName ? CheckPassword
-        : CheckToken;
+    public Func<ReadOnlyMemory<byte>, SaslStep> Begin(string mechanism)
+    {
+        if (mechanism == SaslCredentials.KerberosName)
+        {
+            return new KerberosServer(shard, security.Kerberos, listener).Answer;
+        }
+        Func<string, SaslStep> answer =
+            ScramMechanism.Find(mechanism) is { } scram ? new ScramServer(shard, scram, _scramUsers).Answer
+            : mechanism == SaslCredentials.PlainName ? CheckPassword
+            : CheckToken;
+        return message => answer(Encoding.UTF8.GetString(message.Span));
+    }
 
     /// <summary>
     /// Returns the length of a session that begins now; null if it does not expire (KIP-368).
@@ -77,34 +85,4 @@ internal sealed class SaslListener(IShard shard, NodeSecurity security, Listener
             ? SaslStep.Success(user, actsAs) with { ExpiresMs = verdict.ExpiresMs }
             : SaslStep.Failure(verdict.LacksScope ? BadScope : BadToken, verdict.Problem!);
     }
-}
-
-/// <summary>A mechanism's answer to one message: a challenge, a success or a failure.</summary>
-/// <param name="Reply">
-/// The text for the client. After a failure it does not tell whether the user exists.
-/// </param>
-internal sealed record SaslStep(string Reply)
-{
-    /// <summary>The authenticated user; null unless the login has succeeded.</summary>
-    public string? User { get; private init; }
-
-    /// <summary>Why the login has failed, for the node's log; otherwise null.</summary>
-    public string? Problem { get; private init; }
-
-    public bool IsByToken { get; init; }
-
-    /// <summary>When the credential expires, in Unix milliseconds; null if it does not.</summary>
-    public long? ExpiresMs { get; init; }
-
-    /// <summary>Fails if the client asks to act as another user, which Kafka does not allow either.</summary>
-    public static SaslStep Success(string user, string? actsAs) =>
-        ListenerSecurity.UserProblem(user) is { } problem
-            ? Failure($"Authentication failed: {problem}", problem)
-        : string.IsNullOrEmpty(actsAs) || actsAs == user
-            ? new("") { User = user }
-            : Failure(
-                "Authentication failed: the authorization id differs from the user",
-                $"{user} asked to act as another user");
-
-    public static SaslStep Failure(string reply, string problem) => new(reply) { Problem = problem };
 }

@@ -24,7 +24,7 @@ namespace Testbed.Node.Requests.Security;
 /// </remarks>
 internal sealed class SaslSession(IShard shard, ServerConnection connection, SaslListener listener)
 {
-    private Func<string, SaslStep>? _answer;    // set while exchanging
+    private Func<ReadOnlyMemory<byte>, SaslStep>? _answer;    // set while exchanging
     private string _mechanism = "";
     private Instant _expiresAt = Instant.Never;
 
@@ -80,16 +80,38 @@ internal sealed class SaslSession(IShard shard, ServerConnection connection, Sas
         exchange.Respond(response);
     }
 
-    private void OnMessage(Exchange exchange, Func<string, SaslStep> answer)
+    private void OnMessage(Exchange exchange, Func<ReadOnlyMemory<byte>, SaslStep> answer)
     {
         var reader = new WireReader(exchange.Body);
-        var isBare = ExpectsBareMessage;
-        var message = isBare
+        var message = ExpectsBareMessage
             ? exchange.Body
             : SaslAuthenticateRequest.Read(ref reader, exchange.Version).AuthBytes;
         var step = message.Length > listener.FrameMaxBytes
             ? SaslStep.Failure("Authentication failed: the message is too long", "the message is too long")
-            : answer(Encoding.UTF8.GetString(message.Span));
+            : answer(message);
+        if (step.Later is { } later)
+        {
+            _ = RespondLater(exchange, later);
+            return;
+        }
+        Respond(exchange, step);
+    }
+
+    private async EngineTask RespondLater(Exchange exchange, EngineOp<SaslStep> later)
+    {
+        exchange.ReleaseRequest();
+        var step = await later;
+        if (exchange.IsAbandoned)
+        {
+            exchange.RespondNothing();
+            return;
+        }
+        Respond(exchange, step);
+    }
+
+    private void Respond(Exchange exchange, SaslStep step)
+    {
+        var isBare = ExpectsBareMessage;
         var peer = step.User is null
             ? null
             : Requester.Of(step.User, exchange.Remote.Host) with { IsByToken = step.IsByToken };
@@ -102,10 +124,10 @@ internal sealed class SaslSession(IShard shard, ServerConnection connection, Sas
         if (step.Problem is { } problem)
         {
             (response.ErrorCode, response.ErrorMessage) = (ErrorCode.SaslAuthenticationFailed, step.Reply);
-            _ = Fail(exchange, isBare ? null : response, $"{_mechanism}: {problem}");
+            _ = Fail(exchange, isBare || step.IsTemporary ? null : response, $"{_mechanism}: {problem}");
             return;
         }
-        response.AuthBytes = Encoding.UTF8.GetBytes(step.Reply);
+        response.AuthBytes = step.Token ?? Encoding.UTF8.GetBytes(step.Reply);
         if (peer is not null)
         {
             response.SessionLifetimeMs = BeginSession(peer, step.ExpiresMs);

@@ -30,6 +30,30 @@ internal sealed class SaslDeclarations(SettingList list)
     public Setting<string?> JaasConfig { get; } = list.Password("sasl.jaas.config").Dynamic().PerListener()
         .Text("JAAS configuration for logins by SASL.");
 
+    public Setting<string?> KerberosKinitCmd { get; } = list
+        .String("sasl.kerberos.kinit.cmd", "/usr/bin/kinit").Dynamic().PerListener()
+        .Text("Path of the kinit program, which renews the tickets of a ticket cache.");
+
+    public Setting<long> KerberosMinTimeBeforeRelogin { get; } = list
+        .Long("sasl.kerberos.min.time.before.relogin", 60_000).Dynamic().PerListener()
+        .Text("Pause after a login that the KDC has refused, in milliseconds.");
+
+    public Setting<string[]> KerberosPrincipalToLocalRules { get; } = list
+        .List("sasl.kerberos.principal.to.local.rules", "DEFAULT").Dynamic().PerListener()
+        .Text("Rules that turn Kerberos principals into names of users. The first that fits counts.");
+
+    public Setting<string?> KerberosServiceName { get; } = list
+        .String("sasl.kerberos.service.name").Dynamic().PerListener()
+        .Text("First part of the Kerberos principals of the nodes, such as kafka.");
+
+    public Setting<double> KerberosTicketRenewJitter { get; } = list
+        .Double("sasl.kerberos.ticket.renew.jitter", 0.05).Dynamic().PerListener()
+        .Text("Random share that is added to the time until a Kerberos ticket is renewed.");
+
+    public Setting<double> KerberosTicketRenewWindowFactor { get; } = list
+        .Double("sasl.kerberos.ticket.renew.window.factor", 0.8).Dynamic().PerListener()
+        .Text("Share of its lifetime after which a Kerberos ticket is renewed.");
+
     public Setting<string?> LoginCallbackHandlerClass { get; } = list
         .Class("sasl.login.callback.handler.class").PerListener()
         .Text("Class that supplies the credentials for the login of SASL.");

@@ -58,18 +58,6 @@ internal static class IgnoredServerSettings
             .Text("Class that computes the user from a connection.");
         list.Class("sasl.client.callback.handler.class")
             .Text("Class that supplies the credentials when the broker logs in to another node.");
-        list.String("sasl.kerberos.kinit.cmd", "/usr/bin/kinit").Dynamic()
-            .Text("Path of the kinit program of Kerberos.");
-        list.Long("sasl.kerberos.min.time.before.relogin", 60_000).Dynamic()
-            .Text("Shortest time between two logins to Kerberos, in milliseconds.");
-        list.List("sasl.kerberos.principal.to.local.rules", "DEFAULT").Dynamic()
-            .Text("Rules that turn names of Kerberos into names of users. The first that fits counts.");
-        list.String("sasl.kerberos.service.name").Dynamic()
-            .Text("Name of the service under which the brokers run in Kerberos.");
-        list.Double("sasl.kerberos.ticket.renew.jitter", 0.05).Dynamic()
-            .Text("Random share that is added to the time until a Kerberos ticket is renewed.");
-        list.Double("sasl.kerberos.ticket.renew.window.factor", 0.8).Dynamic()
-            .Text("Share of its lifetime after which a Kerberos ticket is renewed.");
         list.Class("sasl.login.class")
             .Text("Class that does the login of SASL.");
         list.Int("sasl.login.connect.timeout.ms")

@@ -1,0 +1,68 @@
+using System.Linq;
+using System.Text.RegularExpressions;
+using Testbed.Client;
+using Testbed.Foundation;
+
+namespace Testbed.Net;
+
+/// <summary>
+/// Checks the tickets of a listener's clients. Each login reads the keytab, so a new key needs no restart.
+/// </summary>
+internal sealed class KerberosAcceptor
+{
+    private const int ProblemMaxLength = 500;
+
+    private readonly KerberosQueue _queue =
+        new("the ticket was not checked in time; check the load, and the disks of the keytab and /var/tmp");
+
+    private readonly KerberosKeytab _keytab;
+    private readonly KerberosRules _rules;
+
+    /// <exception cref="SecuritySettingException">The keytab or a rule cannot be used.</exception>
+    public KerberosAcceptor(SecuritySource settings, JaasEntry jaas)
+    {
+        _keytab = KerberosKeytab.Of(jaas);
+        KerberosCalls.RequireLibrary();
+        try
+        {
+            using var library = new KerberosLibrary();
+            library.Keys(_keytab.Principal, _keytab.File);
+            _rules = new KerberosRules(settings.List(KerberosRules.Name), library.Realm);
+        }
+        catch (KerberosException error)
+        {
+            throw new SecuritySettingException($"Kerberos cannot use {_keytab.File}: {error.Message}");
+        }
+    }
+
+    public EngineOp<KerberosResult> Check(IShard shard, byte[] token) =>
+        _queue.Run(shard, () => Check(token));
+
+    /// <summary>The problem may quote names from the peer's ticket, and goes into the log.</summary>
+    private static KerberosResult Refusal(string problem) => KerberosResult.Failure(
+        string.Concat(problem.Take(ProblemMaxLength).Select(static it => char.IsControl(it) ? '?' : it)));
+
+    private KerberosResult Check(byte[] token)
+    {
+        try
+        {
+            using var library = new KerberosLibrary();
+            var accepted = library.Verify(library.Keys(_keytab.Principal, _keytab.File), token);
+            if (_rules.Apply(accepted.User!) is { } user)
+            {
+                return accepted with { User = user };
+            }
+            accepted.Context!.Dispose();
+            return Refusal(
+                $"{KerberosRules.Name} gives {accepted.User} no name without / and @; add a rule for it");
+        }
+        catch (KerberosException error)
+        {
+            return Refusal(error.Message);
+        }
+        catch (RegexMatchTimeoutException)
+        {
+            return KerberosResult.Failure($"{KerberosRules.Name} has taken too long", isTemporary: true);
+        }
+    }
+}
