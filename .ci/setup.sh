@@ -6,7 +6,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en
 export MSBUILDDISABLENODEREUSE=1 MSBUILDTERMINALLOGGER=off
 export UseSharedCompilation=true    # a compiler that starts anew for each project takes twice as long
 export DOTNET_TieredPGO=0           # most processes end before profiling pays off
-export PATH=$PATH:$PWD/artifacts/mongodb/bin    # last, because the folder has other programs too
+export PATH=$PATH:$PWD/artifacts/mongodb/bin:$PWD/artifacts/helm/bin    # last, because they have other programs too
 
 readonly attempts_max=4
 readonly clients=(kcat iproute2 python3-kafka python3-confluent-kafka python3-lz4 python3-snappy python3-zstandard)
@@ -103,6 +103,12 @@ install_mongodb() {
     command -v mongod >/dev/null ||
         { command -v micromamba >/dev/null &&
             retry micromamba create -q -y -p "$folder" --override-channels -c conda-forge mongodb; }
+}
+
+install_helm() {
+    command -v helm >/dev/null ||
+        { command -v micromamba >/dev/null &&
+            retry micromamba create -q -y -p "$PWD/artifacts/helm" --override-channels -c conda-forge kubernetes-helm; }
 }
 
 install_node_client() {

@@ -1,5 +1,15 @@
-# Three nodes, each a broker and a controller. Clients in the namespace connect to testbed:9092.
-# Set the image and the size of the volumes; see docs/deploying.md.
+---
+# Source: testbed/templates/nodes.yaml
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: testbed
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: testbed}
+---
+# Source: testbed/templates/nodes.yaml
 apiVersion: v1
 kind: Service
 metadata:
@@ -12,6 +22,7 @@ spec:
     - {name: kafka, port: 9092}
     - {name: controller, port: 9093}
 ---
+# Source: testbed/templates/services.yaml
 apiVersion: v1
 kind: Service
 metadata:
@@ -21,16 +32,9 @@ spec:
   ports:
     - {name: kafka, port: 9092}
     - {name: http, port: 11092}
+
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: testbed
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app: testbed}
----
+# Source: testbed/templates/nodes.yaml
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -44,19 +48,21 @@ spec:
     matchLabels: {app: testbed}
   template:
     metadata:
-      labels: {app: testbed}
+      labels:
+        app: testbed
       annotations:
-        prometheus.io/scrape: "true"
         prometheus.io/port: "11092"
+        prometheus.io/scrape: "true"
     spec:
       enableServiceLinks: false    # a service named kafka would add KAFKA_ variables
       terminationGracePeriodSeconds: 120
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 1654
         fsGroup: 1654
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsNonRoot: true
+        runAsUser: 1654
+        seccompProfile:
+          type: RuntimeDefault
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -75,35 +81,48 @@ spec:
             - name: NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
-            - {name: DOMAIN, value: "testbed-nodes.$(NAMESPACE).svc"}
-            - {name: KAFKA_PROCESS_ROLES, value: "broker,controller"}
-            - {name: KAFKA_LISTENERS, value: "PLAINTEXT://:9092,CONTROLLER://:9093"}
-            - {name: KAFKA_ADVERTISED_LISTENERS, value: "PLAINTEXT://testbed-$(KAFKA_NODE_ID).$(DOMAIN):9092"}
-            - {name: KAFKA_CONTROLLER_LISTENER_NAMES, value: CONTROLLER}
+            - name: DOMAIN
+              value: "testbed-nodes.$(NAMESPACE).svc"
+            - name: KAFKA_ADVERTISED_LISTENERS
+              value: "PLAINTEXT://testbed-$(KAFKA_NODE_ID).$(DOMAIN):9092"
+            - name: KAFKA_CONTROLLER_LISTENER_NAMES
+              value: "CONTROLLER"
             - name: KAFKA_CONTROLLER_QUORUM_VOTERS
               value: "0@testbed-0.$(DOMAIN):9093,1@testbed-1.$(DOMAIN):9093,2@testbed-2.$(DOMAIN):9093"
-            - {name: KAFKA_LOG_DIRS, value: /var/lib/kafka/data/logs}
-            - {name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3"}
-            - {name: KAFKA_MIN_INSYNC_REPLICAS, value: "2"}
-            - {name: KAFKA_HTTP_LISTENER, value: "http://0.0.0.0:11092"}
-            - name: KAFKA_HTTP_ALLOWED_HOSTS    # the names of the service
+            - name: KAFKA_DEFAULT_REPLICATION_FACTOR
+              value: "3"
+            - name: KAFKA_HTTP_ALLOWED_HOSTS
               value: "testbed.$(NAMESPACE),testbed.$(NAMESPACE).svc,testbed.$(NAMESPACE).svc.cluster.local"
-            - {name: KAFKA_LOGGING_FORMAT, value: json}
+            - name: KAFKA_HTTP_LISTENER
+              value: "http://0.0.0.0:11092"
+            - name: KAFKA_LISTENERS
+              value: "PLAINTEXT://:9092,CONTROLLER://:9093"
+            - name: KAFKA_LOG_DIRS
+              value: "/var/lib/kafka/data/logs"
+            - name: KAFKA_LOGGING_FORMAT
+              value: "json"
+            - name: KAFKA_MIN_INSYNC_REPLICAS
+              value: "2"
+            - name: KAFKA_PROCESS_ROLES
+              value: "broker,controller"
           ports:
             - {name: kafka, containerPort: 9092}
             - {name: controller, containerPort: 9093}
             - {name: http, containerPort: 11092}
           readinessProbe:
-            httpGet: {path: /health/ready, port: http}
+            httpGet: {path: /health/ready, port: http, scheme: HTTP}
             periodSeconds: 5
             timeoutSeconds: 5
           livenessProbe:
-            httpGet: {path: /health/live, port: http}
+            httpGet: {path: /health/live, port: http, scheme: HTTP}
             timeoutSeconds: 15
             failureThreshold: 6
           resources:
-            requests: {cpu: 500m, memory: 1Gi}
-            limits: {memory: 2Gi}    # the node derives its own limits from this one
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 500m
+              memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

@@ -18,6 +18,7 @@ internal static class Clients
     public const string Prometheus = "Prometheus";
     public const string FakeTime = "libfaketime";
     public const string Kdc = "A Kerberos KDC";
+    public const string Helm = "Helm";
     public const string Sql = "PostgreSQL, MariaDB or a driver";
 
     public const string FakeTimeLibrary = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
@@ -51,6 +52,7 @@ internal static class Clients
                 && Imports("psycopg, pymysql"))),
         new(Kdc, "apt-get install krb5-kdc krb5-admin-server krb5-user libsasl2-modules-gssapi-mit", false,
             new(() => File.Exists("/usr/sbin/kadmin.local") && OnPath("kinit"))),
+        new(Helm, "conda install -c conda-forge kubernetes-helm", false, new(() => OnPath("helm"))),
         new(JavaTools, KafkaLauncher.Install, false,
             new(() => KafkaLauncher.Path is not null && OnPath("java"))),
     ];

@@ -26,6 +26,7 @@ internal enum Need
     S3 = 1 << 14,
     Sql = 1 << 15,
     Kdc = 1 << 16,
+    Helm = 1 << 17,
     Podman = 1 << 20,
 }
 
@@ -52,6 +53,7 @@ internal static class Needs
         Need.FakeTime => Clients.Find(Clients.FakeTime).SkipReason,
         Need.Sql => Clients.Find(Clients.Sql).SkipReason,
         Need.Kdc => Clients.Find(Clients.Kdc).SkipReason,
+        Need.Helm => Clients.Find(Clients.Helm).SkipReason,
         Need.S3 => S3Server.Absence,
         _ => throw new ArgumentOutOfRangeException(nameof(need)),
     };

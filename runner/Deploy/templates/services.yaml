@@ -1,0 +1,37 @@
+{{- $name := include "testbed.name" . -}}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+spec:
+  selector: {app: {{ $name }}}
+  ports:
+    - {name: kafka, port: 9092}
+    - {name: http, port: 11092}
+{{- $outside := .Values.externalAccess }}
+{{- if $outside.type }}
+{{- range $index := until (int .Values.broker.replicaCount) }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-{{ $index }}-external
+  {{- with $outside.annotations }}
+  {{- $host := and $outside.hosts (index $outside.hosts $index) | default "" }}
+  annotations: {{- toYaml . | replace "{host}" $host | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ $outside.type }}
+  publishNotReadyAddresses: true    # a broker can lead a partition before it is ready
+  selector: {statefulset.kubernetes.io/pod-name: {{ $name }}-{{ $index }}}
+  {{- with $outside.loadBalancerSourceRanges }}
+  loadBalancerSourceRanges: {{ toJson . }}
+  {{- end }}
+  ports:
+    - name: external
+      port: 9094
+      {{- with $outside.nodePorts }}
+      nodePort: {{ index . $index }}
+      {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,78 @@
+# The values of the Helm chart; see docs/kubernetes.md. Any other name is an error.
+fullnameOverride: ""    # the name of the objects; by default the release's name
+
+image:
+  repository: registry.example/testbed    # a placeholder: push the image to your own registry
+  tag: ""                                 # by default the chart's appVersion
+  pullSecrets: []
+
+broker:
+  replicaCount: 3
+  persistence: {size: 20Gi, storageClass: ""}
+  resources:
+    requests: {cpu: 500m, memory: 1Gi}
+    limits: {memory: 2Gi}    # a node derives its own limits from this one
+
+controller:
+  replicaCount: 3            # cannot change after the installation
+  controllerOnly: false      # false: the first brokers are the controllers. It cannot change either.
+  persistence: {}            # with controllerOnly: the differences from the brokers
+  resources: {}
+
+config: {}          # settings of all nodes, such as {num.partitions: 6}; $(NAME) takes one of extraEnvVars
+
+tls:
+  existingSecret: ""    # turns TLS on; has tls.crt, tls.key and ca.crt
+  keystore: ""          # an entry with both key and certificate, which nodes reload, such as tls-combined.pem
+  requireClientCertificate: false
+
+sasl:
+  existingSecret: ""    # turns SASL on; has a password under each user's name, and one under `node`
+  users: []             # the users of PLAIN
+  superUsers: []        # turns ACLs on
+
+rack:
+  enabled: false    # spreads the pods over zones, and makes each broker's zone its rack
+  names: []         # in place of the zones: the rack of each broker, if volumes tie the pods to places
+
+externalAccess:
+  type: ""                  # LoadBalancer or NodePort gives each broker a service
+  hosts: []                 # the public host of each broker; with NodePort, by default its machine's address
+  nodePorts: []             # with NodePort: the port of each broker
+  annotations: {}           # {host} stands for the broker's public host
+  loadBalancerSourceRanges: []
+  allowAnonymous: false     # allows this access without SASL or client certificates
+
+tieredStorage:
+  url: ""               # s3://BUCKET/PREFIX
+  endpoint: ""
+  region: ""
+  existingSecret: ""    # has AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY; not needed with a role
+
+pdb: {create: true, maxUnavailable: 1}
+
+metrics:
+  podMonitor: false
+  prometheusRule: false    # the rules cover all releases, so turn them on in one
+  dashboard: false         # a ConfigMap for Grafana's sidecar
+  labels: {}               # the labels by which Prometheus selects these objects
+  user: ""                 # with SASL: the one of sasl.users as which Prometheus logs in
+
+# These go into all pods.
+podLabels: {}
+podAnnotations: {}
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1654
+  fsGroup: 1654
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+affinity: {}    # by default, pods prefer different machines
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+priorityClassName: ""
+serviceAccountName: ""
+extraEnvVars: []
+extraVolumes: []
+extraVolumeMounts: []

@@ -1,0 +1,117 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Threading.Tasks;
+using Testbed.Tests.Shared;
+using Xunit;
+
+namespace Testbed.Tests.Interop;
+
+/// <summary>Renders the Helm chart, and runs its pods as processes. No test asks a Kubernetes.</summary>
+public sealed class HelmChartTests
+{
+    private const string Open = "externalAccess.allowAnonymous=true,externalAccess.type=";
+
+    private static readonly string Manifest = Path.Combine(DeployFileTests.Folder, "kubernetes.yaml");
+
+    /// <summary>Renew the file with `helm template testbed runner/Deploy`.</summary>
+    [FactWith(Need.Helm)]
+    public async Task The_manifest_is_the_rendered_default() => Assert.Equal(
+        (await Render()).Succeeded().Lines,
+        (await File.ReadAllLinesAsync(Manifest)).Where(static it => it != ""));
+
+    [Theory]
+    [InlineData("kind: StatefulSet\nmetadata:\n  name: testbed\nspec:\n  serviceName: testbed-nodes\n")]
+    [InlineData("  selector:\n    matchLabels: {app: testbed}\n  template:")]
+    [InlineData("volumeClaimTemplates:\n    - metadata:\n        name: data\n")]
+    [InlineData("\"0@testbed-0.$(DOMAIN):9093,1@testbed-1.$(DOMAIN):9093,2@testbed-2.$(DOMAIN):9093\"")]
+    [InlineData("\"testbed-nodes.$(NAMESPACE).svc\"")]
+    [InlineData("\"/var/lib/kafka/data/logs\"")]
+    public void A_released_cluster_keeps_its_volumes_and_its_id(string text) =>
+        Assert.Contains(text, File.ReadAllText(Manifest));
+
+    [TheoryWith(Need.Helm | Need.KafkaJs)]
+    [InlineData("separate")]
+    [InlineData("tiered")]
+    public async Task Helm_and_the_schema_of_Kubernetes_accept_the_objects(string values)
+    {
+        using var folder = new TemporaryFolder();
+        (await Helm("lint", "--strict", DeployFileTests.Folder, Values(values))).Succeeded();
+        await File.WriteAllTextAsync(folder.PathOf("all"), (await Render(Values(values))).Succeeded().Text);
+
+        var checking = await ClientProgram.Run(Clients.NodeCommand("manifests.mjs", folder.PathOf("all")));
+        Assert.Contains("StatefulSet", checking.Succeeded().Lines);
+    }
+
+    [TheoryWith(Need.Helm)]
+    [InlineData("zookeeper.enabled=false", "zookeeper")]
+    [InlineData("broker.persistence.sise=1Gi", "sise")]
+    [InlineData("broker.replicaCount=1", "raise broker.replicaCount")]
+    [InlineData("sasl.users={app}", "no effect without sasl.existingSecret")]
+    [InlineData("controller.persistence.size=1Gi", "no effect without controller.controllerOnly")]
+    [InlineData("config.listeners=A://:1", "remove it from config")]
+    [InlineData("extraEnvVars[0].name=KAFKA_MIN_INSYNC_REPLICAS", "use config")]
+    [InlineData("externalAccess.type=NodePort", "would admit everyone")]
+    [InlineData(Open + "NodePort", "one port for each broker")]
+    [InlineData(Open + "LoadBalancer,externalAccess.hosts={a,a,b}", "a different host")]
+    [InlineData("sasl.existingSecret=a,metrics.podMonitor=true", "set metrics.user")]
+    public async Task A_wrong_value_is_refused(string values, string words)
+    {
+        var run = await Render("--set", values);
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains(words, run.Errors);
+    }
+
+    [FactWith(Need.Long | Need.Helm | Need.KafkaJs)]
+    public async Task The_default_survives_a_rolling_restart() =>
+        Assert.Equal("racks: none; restarted: 3", await Roll());
+
+    [FactWith(Need.Long | Need.Helm | Need.KafkaJs)]
+    public async Task Separate_controllers_with_logins_survive_a_rolling_restart() =>
+        Assert.Equal("racks: a,b,c; scraped: 6; restarted: 6", await Roll(Values("separate")));
+
+    [FactWith(Need.Long | Need.Helm | Need.KafkaJs | Need.S3)]
+    public async Task Tiered_brokers_with_certificates_survive_a_rolling_restart()
+    {
+        var store = new S3Server();
+        try
+        {
+            await store.InitializeAsync();
+            Assert.Equal(
+                "racks: a,b,c,a; scraped: 4; uploaded; restarted: 4",
+                await Roll(Values("tiered"), $"--set=tieredStorage.endpoint={store.Endpoint}"));
+        }
+        finally
+        {
+            await store.DisposeAsync();
+        }
+    }
+
+    private static async Task<string> Roll(params string[] flags)
+    {
+        using var folder = new TemporaryFolder();
+        TestbedProgram.WriteLauncher(folder.Path);
+        await File.WriteAllTextAsync(folder.PathOf("objects.yaml"), (await Render(flags)).Succeeded().Text);
+        var command = Clients.NodeCommand("rollout.mjs", folder.Path, new LoopbackNetwork().AddressOf(1));
+        var secret = new Dictionary<string, string>
+        {
+            ["AWS_ACCESS_KEY_ID"] = S3Server.AccessKeyId,
+            ["AWS_SECRET_ACCESS_KEY"] = S3Server.SecretAccessKey,
+        };
+        await using var script = ChildProcess.Start(command with { Environment = secret });
+        Assert.True(await script.Ends(TimeSpan.FromMinutes(30)), script.ErrorText);
+        Assert.DoesNotContain("is ignored", script.ErrorText);
+        return string.Join("; ", script.Result().Succeeded().Lines);
+    }
+
+    private static string Values(string name) =>
+        $"--values={Path.Combine(Clients.TestFolder, "Operations", "Values", name)}.yaml";
+
+    private static Task<ClientRun> Render(params string[] flags) =>
+        Helm(["template", "testbed", DeployFileTests.Folder, .. flags]);
+
+    private static Task<ClientRun> Helm(params string[] words) =>
+        ClientProgram.Run(CommandLine.Of("helm", [.. words, "--namespace=shop", "--kube-version=1.35.0"]));
+}

@@ -1,0 +1,9 @@
+controller: {controllerOnly: true, persistence: {size: 1Gi}}
+tls: {existingSecret: certificates}
+sasl: {existingSecret: passwords, users: [admin, prometheus], superUsers: [admin, prometheus]}
+rack: {enabled: true}
+externalAccess:
+  type: LoadBalancer
+  hosts: [kafka-0.shop.test, kafka-1.shop.test, kafka-2.shop.test]
+  annotations: {external-dns.alpha.kubernetes.io/hostname: "{host}"}
+metrics: {podMonitor: true, prometheusRule: true, dashboard: true, user: prometheus}
