@@ -31,6 +31,8 @@ public sealed class MigrateCheckTests
     [InlineData("remote.log.storage.system.enable=TRUE", "tiered-storage")]
     [InlineData("authorizer.class.name=com.example.Authorizer", "plugin")]
     [InlineData("group.consumer.assignors=range,com.example.Assignor", "plugin")]
+    [InlineData("group.streams.assignors=sticky", "")]
+    [InlineData("group.streams.topology.description.plugin.class=com.example.Store", "plugin")]
     [InlineData("num.partitions=none", "setting")]
     [InlineData("transaction.two.phase.commit.enable=true", "setting")]
     [InlineData("transaction.two.phase.commit.enable=false", "")]
@@ -56,16 +58,31 @@ public sealed class MigrateCheckTests
     [InlineData(21, 21, true)]
     [InlineData(25, 14, false)]
     [InlineData(33, 30, false)]
-    [InlineData(33, 31, true)]
-    public void An_old_release_and_a_new_level_block(short supported, short finalized, bool isBlocking)
-    {
-        var node = new ApiVersionsResponse
-        {
-            SupportedFeatures = [new() { Name = "metadata.version", MaxVersion = supported }],
-            FinalizedFeatures = [new() { Name = "metadata.version", MaxVersionLevel = finalized }],
-        };
+    [InlineData(33, 33, false)]
+    [InlineData(34, 34, true)]
+    public void An_old_release_and_a_new_level_block(short supported, short finalized, bool isBlocking) =>
         Assert.Equal(
-            isBlocking, ClusterObstacles.OfVersions("broker 1", node).Any(static it => it.IsBlocking));
+            isBlocking,
+            ClusterObstacles.OfVersions("broker 1", Kafka(supported, finalized)).Any(it => it.IsBlocking));
+
+    [Fact]
+    public void Kafka_44_is_reported_as_untried() => Assert.Contains(
+        "no real 4.4 node", Assert.Single(ClusterObstacles.OfVersions("broker 1", Kafka(33, 33))).Problem);
+
+    [Theory]
+    [InlineData(30, 30, AclPermission.Deny, true)]
+    [InlineData(30, 30, AclPermission.Allow, false)]
+    [InlineData(33, 30, AclPermission.Deny, false)]
+    [InlineData(33, 30, AclPermission.Allow, true)]
+    [InlineData(33, 32, AclPermission.Allow, false)]
+    public void An_address_range_blocks_if_its_effect_would_change(
+        short supported, short finalized, AclPermission permission, bool isBlocking)
+    {
+        var acl = new Acl(AclResource.Topic, "t", "User:a", AclOperation.Read) { Permission = permission };
+        var found =
+            ClusterObstacles.OfRanges([acl, acl with { Host = "10.0.0.0/8" }], Kafka(supported, finalized));
+
+        Assert.Equal(isBlocking ? 1 : 0, found.Count(static it => it.IsBlocking));
     }
 
     [Theory]
@@ -89,6 +106,12 @@ public sealed class MigrateCheckTests
     public void A_dynamic_config_blocks_if_only_the_file_counts(
         string name, DescribedConfigSource source, int count) =>
         Assert.Equal(count, SettingObstacles.OfDynamic("", [new(name, null, source, false, true)]).Count());
+
+    private static ApiVersionsResponse Kafka(short supported, short finalized) => new()
+    {
+        SupportedFeatures = [new() { Name = "metadata.version", MaxVersion = supported }],
+        FinalizedFeatures = [new() { Name = "metadata.version", MaxVersionLevel = finalized }],
+    };
 
     private static string Blocking(TemporaryFolder folder, string setting) => string.Join(
         ',', Find(folder, setting).Where(static it => it.IsBlocking).Select(static it => it.Kind).Distinct());

@@ -94,7 +94,18 @@ public sealed class TokenCheckerTests
         Assert.Equal((user, lacksScope), (verdict.User, verdict.LacksScope));
     }
 
-    private static string? UserOf(string token, RSA key, string members = "")
+    [Theory]
+    [InlineData(false, null)]
+    [InlineData(true, "a")]
+    public void An_audience_that_is_not_expected_needs_a_setting(bool allowsAny, string? user)
+    {
+        using var key = RSA.Create(2_048);
+        var token = Token("'alg':'RS256'", "'sub':'a','aud':'other','iat':1,'exp':9999999999", Signer(key));
+
+        Assert.Equal(user, UserOf(token, key, allowsAnyAudience: allowsAny));
+    }
+
+    private static string? UserOf(string token, RSA key, string members = "", bool allowsAnyAudience = false)
     {
         var (file, point) = (Path.GetTempFileName(), Curve.ExportParameters(false).Q);
         File.WriteAllBytes(file, Json($$"""
@@ -102,8 +113,10 @@ public sealed class TokenCheckerTests
             {'kty':'EC','crv':'P-256','x':'{{Text(point.X)}}','y':'{{Text(point.Y)}}'},
             {'kty':'OKP','crv':'Ed25519','x':'{{Text(Edwards.GeneratePublicKey().GetEncoded())}}'}]
             """));
-        using var checker = new TokenChecker(
-            KeyFormatTests.Source($"sasl.oauthbearer.jwks.endpoint.url=file:{file}"), null, static _ => { });
+        var settings = KeyFormatTests.Source(
+            $"sasl.oauthbearer.jwks.endpoint.url=file:{file}",
+            $"sasl.oauthbearer.allow.unverified.audience={allowsAnyAudience}");
+        using var checker = new TokenChecker(settings, null, static _ => { });
         File.Delete(file);
         return checker.Check(token).User;
     }

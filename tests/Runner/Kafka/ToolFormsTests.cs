@@ -32,6 +32,22 @@ public sealed class ToolFormsTests(OwnCluster cluster) : IClassFixture<OwnCluste
     }
 
     [Fact]
+    public async Task A_load_can_have_a_range_of_keys()
+    {
+        await cluster.Succeed("topics --create --topic keyed-load --partitions 1");
+        await cluster.Succeed("perf produce --topic keyed-load --num-records 3 --payload-monotonic "
+            + "--key-distribution range --record-key-range 2");
+
+        await cluster.Until(
+            $"consume --topic keyed-load {ReadAll} --property print.key=true",
+            static run => run.Text == "0\t0\n1\t1\n0\t2\n");
+    }
+
+    [Fact]
+    public async Task Unregistering_a_controller_names_the_level_that_it_needs() => Assert.Contains(
+        "features upgrade --metadata 4.4", (await cluster.Run("unregister-controller --id 2")).Error);
+
+    [Fact]
     public async Task A_long_text_keeps_its_characters_in_JSON()
     {
         var text = string.Concat(Enumerable.Repeat("\u20ac\"\U0001F600a", 70_000));
@@ -165,6 +181,7 @@ public sealed class ToolFormsTests(OwnCluster cluster) : IClassFixture<OwnCluste
     [InlineData("api-versions", @"\(id: 3 rack: null isFenced: false\) -> \(\n\tProduce\(0\): \d+ to")]
     [InlineData("list-endpoints", @"\n2 +127.0.0.1 +\d+ +null +unfenced +broker\n")]
     [InlineData("list-groups --list --share", "^GROUP +TYPE +PROTOCOL\n$")]
+    [InlineData("features version-mapping -r 4.4", "(?s)^metadata.version=33 .*share.version=2")]
     [InlineData("groups --validate-regex a.*", "is valid")]
     [InlineData("features feature-dependencies -f eligible.leader.replicas.version=1", "version=23 .4.0-IV1")]
     [InlineData("perf produce --topic load --num-records 3 --payload-monotonic", "^3 records sent")]

@@ -61,6 +61,7 @@ public sealed class MaintenanceTests(OwnCluster cluster) : IClassFixture<OwnClus
             var theirs =
                 await KafkaPrograms.Run(
                     "", ["features", "--bootstrap-server", cluster.Address, .. line.Split(' ')]);
+            theirs = theirs.Replace("UNKNOWN 33", "4.4-IV2   ");    // Kafka 4.3 has no name for that level
             Assert.Equal(
                 WithoutEpoch(theirs), WithoutEpoch((await cluster.Succeed($"features {line}")).Text));
         }
