@@ -90,6 +90,9 @@ internal sealed class Knobs(IKnobChoice choice)
 
     public int TierBlocksAhead { get; } = choice.Of(4, 0, 2);
 
+    /// <summary>A waiting reader may have a block ahead for each such part of a download's time.</summary>
+    public int TierMsPerBlockAhead { get; } = choice.Of(8, 1, 2);
+
     /// <summary>An upper bound for the downloaded blocks and indexes in memory.</summary>
     public int TierCacheBytes { get; } = choice.Of(256 * MiB, 4 * KiB, 32 * KiB);
 

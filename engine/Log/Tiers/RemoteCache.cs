@@ -204,6 +204,7 @@ internal sealed class RemoteCache
         var (address, shelf) = (piece.Address, ShelfOf(piece));
         Invariant.Assert(shelf == _indexes || shelf.HasRoomFor(address.MemoryBytes));
         shelf.Add(piece);
+        var beganAt = _shard.Now;
         await _rate.Take(address.SizeBytes, static () => false);
         var buffer = _shard.Buffers.Rent(address.SizeBytes);
         BufferCount++;
@@ -217,7 +218,7 @@ internal sealed class RemoteCache
         {
             Release(buffer);
         }
-        piece.Problem = read.Problem;
+        (piece.Problem, piece.DownloadMs) = (read.Problem, _shard.Now.MsSince(beganAt));
         piece.OnLoaded(status, status == RemoteStatus.Ok ? buffer : null);
         shelf.Touch(piece, _shard.Now);
         shelf.SetReserved(piece, status == RemoteStatus.Ok);

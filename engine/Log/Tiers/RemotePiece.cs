@@ -29,6 +29,15 @@ internal sealed class RemotePiece(IShard shard, PieceAddress address)
 
     public Instant LoadedAt { get; private set; }
 
+    /// <summary>The time of the download, including its wait for the rate limit.</summary>
+    public long DownloadMs { get; set; }
+
+    /// <summary>Whether a fetch has wanted the block during its download.</summary>
+    public bool WasAwaited { get; set; }
+
+    /// <summary>The window of the sequential reader that has requested or reached the block.</summary>
+    public ReadAheadWindow? Window { get; set; }
+
     /// <summary>The strongest reason for which the piece was requested.</summary>
     public PieceNeed Need { get; set; }
 

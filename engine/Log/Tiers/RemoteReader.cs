@@ -45,6 +45,7 @@ internal sealed class RemoteReader(RemoteLog remote, TierManifest manifest)
         }
         if (block.Status != RemoteStatus.Ok)
         {
+            block.WasAwaited = true;
             return RemoteSlice.Without(block);
         }
         var rest = block.Bytes;
@@ -66,14 +67,19 @@ internal sealed class RemoteReader(RemoteLog remote, TierManifest manifest)
             Owner = block.Buffer!.Retain(),
             Aborted = sizeBytes > 0 ? index.AbortedIn(wanted.From, end) : [],
         };
-        var isSequential = block.WasRead || HasPrevious(at, index, number);
+        var isNew = block.Window is null && (block.WasRead || HasPrevious(at, index, number));
+        block.Window ??= isNew ? new ReadAheadWindow(remote.Shard) : null;
+        if (isNew || (sizeBytes > 0 && !block.WasRead))
+        {
+            block.Window?.OnReached(block.DownloadMs, hasWaited: block.WasAwaited && !isNew);
+        }
         if (sizeBytes > 0)
         {
             remote.Cache.OnRead(block, wantsRest: sizeBytes < rest.Length && end < segment.End);
         }
-        if (isSequential)
+        if (block.Window is { } window)
         {
-            ReadAhead(at, number + 1);
+            ReadAhead(at, number + 1, window);
         }
         return slice;
     }
@@ -96,9 +102,9 @@ internal sealed class RemoteReader(RemoteLog remote, TierManifest manifest)
         : at > 0 && remote.Cache.Find(remote.IndexOf(manifest.Segments[at - 1])) is not null;
 
     /// <summary>An index that is not loaded yet counts as one block.</summary>
-    private void ReadAhead(int at, int number)
+    private void ReadAhead(int at, int number, ReadAheadWindow window)
     {
-        var left = remote.Shard.Knobs.TierBlocksAhead;
+        var left = window.Blocks;
         for (; left > 0 && at < manifest.Segments.Length; (at, number) = (at + 1, 0))
         {
             var segment = manifest.Segments[at];
@@ -112,7 +118,7 @@ internal sealed class RemoteReader(RemoteLog remote, TierManifest manifest)
             var key = remote.Keys.Batches(segment.Id, segment.Base);
             for (var index = new BlockIndex(piece.Bytes); left > 0 && number < index.Count; number++, left--)
             {
-                remote.Cache.Get(RemoteLog.BlockOf(key, index[number]), PieceNeed.Ahead);
+                remote.Cache.Get(RemoteLog.BlockOf(key, index[number]), PieceNeed.Ahead)?.Window ??= window;
             }
             buffer.Release();
         }

@@ -26,7 +26,7 @@ internal static class TierDraw
         new("tier-manifest-failed", 500), new("tier-leader-deposed", 3_000),
         new("tier-folder-emptied", 1_000), new("tier-cache-full", 2_000),
         new("tier-request-repeated", 1_000), new("tier-upload-aborted", 2_000),
-        new("tier-block-displaced", 3_000),
+        new("tier-block-displaced", 3_000), new("tier-window-grown", 3_000),
         new("tier-spare-spent", 1_000), new("tier-start-in-ledger", 3_000),
     ];
 

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text.RegularExpressions;
+using Testbed.Log;
 using Testbed.Sim;
 using Testbed.Wire.Messages;
 using Xunit;
@@ -95,6 +96,26 @@ public sealed class TierTransferTests
 
         Assert.All(next, static offset => Assert.Equal(8, offset));
         Assert.Equal(2 * Partitions, Count("read"));
+    }
+
+    [Theory]
+    [InlineData(500, 0, true, 32, 32)]     // a distant store
+    [InlineData(500, 0, false, 4, 4)]      // a slow reader
+    [InlineData(10, 0, true, 4, 4)]        // a near store
+    [InlineData(10, 400, true, 4, 8)]      // a narrow link, which the downloads share
+    public void The_blocks_ahead_grow_only_where_they_help(
+        int latencyMs, int transferMs, bool waits, int least, int most)
+    {
+        var window = new ReadAheadWindow(_node.Node.Tiers.Context!.Shard);
+        window.OnReached(latencyMs + transferMs, hasWaited: false);
+
+        for (var block = 0; block < 500; block++)
+        {
+            window.OnReached(latencyMs + (transferMs * window.Blocks), waits);
+            Assert.InRange(window.Blocks, 4, most);
+        }
+
+        Assert.InRange(window.Blocks, least, most);
     }
 
     [Fact]
