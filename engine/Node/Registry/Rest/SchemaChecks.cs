@@ -16,7 +16,9 @@ internal sealed class SchemaChecks(IReadOnlyList<ISchemaFormat> formats)
     private (string Type, string Text) _source;
     private IParsedSchema? _candidate;
 
-    public IEnumerable<string> Types => formats.Select(static it => it.Name);
+    /// <summary>Confluent's registry lists Avro last, and tests of its clients compare the order.</summary>
+    public IEnumerable<string> Types =>
+        formats.Select(static it => it.Name).OrderBy(static name => name == "AVRO");
 
     /// <summary>Returns the text and references as they would be stored. Call it first.</summary>
     public SchemaContent Prepare(RegistryState state, string subject, SchemaContent given, bool normalizes)
