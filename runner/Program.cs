@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Runner.Commands;
 
 namespace Testbed.Runner;
 
@@ -19,7 +20,7 @@ public static class Program
         ImageScripts.BecomeShell(args);
         var script = KafkaNames.OfThisProcess();
         args = script is null ? args : KafkaNames.Expand(script, args);
-        BundledAssemblies.LoadSoon(isNode: args is ["start", ..]);
+        BundledAssemblies.LoadSoon(isNode: args is ["start" or TestClusterCommand.Name, ..]);
         using var output = Output.Standard();
         output.IsKafkaScript = script is not null;
         return await CommandLine.Run(args, output);

@@ -126,7 +126,12 @@ public static class CommandLine
         }
 
         // A node would keep the code of all other commands in memory for as long as it runs.
-        return args is ["start", ..] ? new(Description) { StartCommand.Build(output, Run) } : Root(output);
+        return args switch
+        {
+            ["start", ..] => new(Description) { StartCommand.Build(output, Run) },
+            [TestClusterCommand.Name, ..] => new(Description) { TestClusterCommand.Build(output) },
+            _ => Root(output),
+        };
     }
 
     /// <summary>Builds the command tree. This is the only list of all top-level commands.</summary>
@@ -178,6 +183,7 @@ public static class CommandLine
             SimCommand.Build(output),
             ExploreCommand.Build(output),
             TestCommand.Build(output),
+            TestClusterCommand.Build(output),
             VerifyCommand.Build(output),
             MigrateCommand.Build(output),
             CompletionsCommand.Build(output),

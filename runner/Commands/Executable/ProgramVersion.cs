@@ -9,7 +9,7 @@ internal static class ProgramVersion
 {
     private const string SimulatorOnly = "Testbed.SimulatorOnly";
 
-    /// <summary>The version and the commit it was built from, as in 1.0.0+605ab17e.</summary>
+    /// <summary>The version and the commit it was built from, as in 1.20270102.93000+605ab17e.</summary>
     public static string Text { get; } = typeof(ProgramVersion).Assembly
         .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
 

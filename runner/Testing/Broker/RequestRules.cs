@@ -27,6 +27,8 @@ internal sealed class RequestRules
         return rule;
     }
 
+    public void Clear() => _rules.Clear();
+
     /// <summary>Notes each topic's name and id, because newer request versions have only the id.</summary>
     public void Learn(MetadataResponse metadata) =>
         metadata.Topics.ForEach(topic => _names[topic.TopicId] = topic.Name);

@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
@@ -8,16 +9,18 @@ using Testbed.Node.Settings;
 namespace Testbed.Testing;
 
 /// <summary>One broker of a test cluster: its ports, its proxy, and its node while that runs.</summary>
-internal sealed class TestBroker(int id, string directory, RequestRules rules, int port) : IDisposable
+internal sealed class TestBroker(int id, string directory, RequestRules rules, ClusterWiring wiring)
+    : IDisposable
 {
     private const int StartSecondsMax = 60;
 
-    private readonly PortReservation _client = new(port);
+    private readonly PortReservation _client = new(wiring.Ports.ElementAtOrDefault(id - 1));
     private readonly PortReservation _peer = new();
     private readonly PortReservation _controller = new();
     private NodeSettings? _settings;
     private NodeHost? _node;
     private TaskCompletionSource? _pause;
+    private string? _failure;
 
     public int Id => id;
 
@@ -29,14 +32,19 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules, i
 
     public int ControllerPort => _controller.Port;
 
+    public NodeSettings Settings => _settings!;
+
+    public bool IsDown => _node is null;
+
     public bool IsServing => ServingNode is not null;
 
     public NodeHost? ServingNode => _pause is null ? _node : null;
 
     public BrokerProxy Proxy { get; } = new(id, rules);
 
-    /// <summary>The reason if the node has stopped by itself; known after the next kill or stop.</summary>
-    public string? Failure { get; private set; }
+    /// <summary>The reason if the node has stopped by itself.</summary>
+    public string? Failure =>
+        _failure ?? (_node?.Failure is { IsCompleted: true } ended ? ended.Result : null);
 
     private PortReservation[] Ports => [_client, _peer, _controller];
 
@@ -53,6 +61,7 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules, i
             IsTemporary = true,
             TakeReserved = port => Array.Find(Ports, one => one.Port == port)?.Take(),
         };
+        shard = wiring.Equip(shard, _settings);
         (_node, var problem) =
             await NodeHost.StartOn(shard, _settings, static _ => null, limit.Token).ConfigureAwait(false);
         if (_node is not null)
@@ -103,8 +112,8 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules, i
         {
             return;
         }
+        _failure = Failure;
         _node = null;
-        Failure ??= node.Failure.IsCompleted ? await node.Failure.ConfigureAwait(false) : null;
         var ending = end(node);
         Resume();    // only now, so that a killed node handles none of the requests that have piled up
         await ending.ConfigureAwait(false);

@@ -16,8 +16,8 @@ namespace Testbed.Testing;
 /// <remarks>Calls that kill, restart or pause the same broker must not overlap.</remarks>
 public sealed class TestCluster : IAsyncDisposable
 {
-    private const int BrokersMax = 20;
-    private const int ControllersMax = 3;
+    internal const int BrokersMax = 20;
+    internal const int ControllersMax = 3;
     private const int DeletePauseMsMax = 2_000;
 
     private static readonly TimeSpan FailoverMax = TimeSpan.FromSeconds(30);
@@ -50,6 +50,8 @@ public sealed class TestCluster : IAsyncDisposable
 
     internal int FirstPort => _brokers[0].ClientPort;
 
+    internal IReadOnlyList<TestBroker> Brokers => _brokers;
+
     internal RequestRules Rules { get; }
 
     /// <summary>Starts a cluster, and completes when all brokers serve requests.</summary>
@@ -78,14 +80,17 @@ public sealed class TestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Creates a topic, and completes when each of its partitions has a leader.</summary>
+    /// <summary>Creates a topic, and completes when all serving brokers know its leaders.</summary>
     /// <param name="name">The topic's name.</param>
     /// <param name="partitions">The number of partitions.</param>
     /// <param name="configs">Topic settings such as cleanup.policy.</param>
     /// <exception cref="TestClusterException">The brokers refused the topic or did not respond.</exception>
-    public Task CreateTopic(
-        string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null) =>
-        Admin().CreateTopic(name, partitions, configs);
+    public async Task CreateTopic(
+        string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null)
+    {
+        await Admin().CreateTopic(name, partitions, configs).ConfigureAwait(false);
+        await MetadataWaits.ForTopic(_brokers, name).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// Returns the id of the broker that leads a partition. If that broker is down or paused, waits for its
@@ -132,6 +137,35 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>Ends a <see cref="Pause"/>.</summary>
     public void Resume(int broker) => Find(broker).Resume();
 
+    /// <summary>
+    /// Ends all rules, and resumes or restarts all brokers. Completes when all replicas are in sync again.
+    /// Tests that share a cluster call this at their end.
+    /// </summary>
+    /// <exception cref="TestClusterException">A broker has stopped by itself, or cannot recover.</exception>
+    public async Task Heal()
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        ThrowIfFailed();
+        Rules.Clear();
+        _brokers.ForEach(static broker => broker.Resume());
+        await StartTogether(_brokers.FindAll(static broker => broker.IsDown)).ConfigureAwait(false);
+        await MetadataWaits.ForReplicas(_brokers).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Ends all rules, and starts all brokers without topics, groups and schemas. The addresses stay. Close
+    /// the clients first, because they remember offsets and ids.
+    /// </summary>
+    /// <exception cref="TestClusterException">A broker could not start.</exception>
+    public async Task Reset()
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        Rules.Clear();
+        await Task.WhenAll(_brokers.Select(static broker => broker.Kill())).ConfigureAwait(false);
+        await Task.WhenAll(_brokers.Select(static broker => Delete(broker.Directory))).ConfigureAwait(false);
+        await StartTogether(_brokers).ConfigureAwait(false);
+    }
+
     /// <summary>Resets the connections of all clients with this client.id. They may connect again.</summary>
     /// <returns>The number of connections that were reset.</returns>
     public int Disconnect(string clientId) => _brokers.Sum(broker => broker.Proxy.Disconnect(clientId));
@@ -156,7 +190,12 @@ public sealed class TestCluster : IAsyncDisposable
         {
             _registry.Value.Dispose();
         }
-        await DeleteData().ConfigureAwait(false);
+        await Delete(DataDirectory).ConfigureAwait(false);
+        ThrowIfFailed();
+    }
+
+    private void ThrowIfFailed()
+    {
         if (_brokers.Find(static broker => broker.Failure is not null) is { } failed)
         {
             throw new TestClusterException($"Broker {failed.Id} stopped by itself: {failed.Failure}");
@@ -167,15 +206,18 @@ public sealed class TestCluster : IAsyncDisposable
     {
         for (var id = 1; id <= count; id++)
         {
-            var port = id == 1 ? _wiring.Port : 0;
-            _brokers.Add(new TestBroker(id, Path.Combine(DataDirectory, $"{id}"), Rules, port));
+            _brokers.Add(new TestBroker(id, Path.Combine(DataDirectory, $"{id}"), Rules, _wiring));
         }
         var controllers = _brokers.Take(ControllersMax).ToList();
         _brokers.ForEach(broker => broker.Configure(TestSettings.Of(broker, controllers, count, settings)));
+        await StartTogether(_brokers).ConfigureAwait(false);
+    }
 
+    private static async Task StartTogether(List<TestBroker> brokers)
+    {
         // The other brokers would wait in vain for a controller that has failed to start.
         using var failed = new CancellationTokenSource();
-        await Task.WhenAll(_brokers.Select(async broker =>
+        await Task.WhenAll(brokers.Select(async broker =>
         {
             try
             {
@@ -190,13 +232,13 @@ public sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>On Windows a virus scanner can hold a file for a moment, so the deletion retries.</summary>
-    private async Task DeleteData()
+    private static async Task Delete(string folder)
     {
-        for (var pauseMs = 10; Directory.Exists(DataDirectory); pauseMs *= 2)
+        for (var pauseMs = 10; Directory.Exists(folder); pauseMs *= 2)
         {
             try
             {
-                _directory.Delete(recursive: true);
+                Directory.Delete(folder, recursive: true);
                 return;
             }
             catch (Exception error) when (

@@ -21,6 +21,7 @@ internal static class TestSettings
         new("group.consumer.assignment.interval.ms", "0"),
         new("offsets.topic.num.partitions", "1"),
         new("transaction.state.log.num.partitions", "1"),
+        new("share.coordinator.state.topic.num.partitions", "1"),
         new("transaction.abort.timed.out.transaction.cleanup.interval.ms", "500"),
         new("broker.heartbeat.interval.ms", "200"),
         new("broker.session.timeout.ms", "3000"),
@@ -35,6 +36,15 @@ internal static class TestSettings
         new("max.incremental.fetch.session.cache.slots", "0"),
     ];
 
+    /// <summary>
+    /// Without a given factor, two brokers would wait for a third before their first group.
+    /// </summary>
+    private static readonly string[] ReplicationFactors =
+    [
+        "default.replication.factor", "offsets.topic.replication.factor",
+        "transaction.state.log.replication.factor",
+    ];
+
     /// <exception cref="TestClusterException">A given setting is invalid, unknown or reserved.</exception>
     public static NodeSettings Of(
         TestBroker broker,
@@ -43,10 +53,8 @@ internal static class TestSettings
         IReadOnlyDictionary<string, string>? given)
     {
         var own = Own(broker, controllers);
-        var all = new Dictionary<string, string>(Defaults.Concat(own), StringComparer.Ordinal)
-        {
-            ["default.replication.factor"] = $"{Math.Min(brokerCount, ReplicasMax)}",
-        };
+        var all = new Dictionary<string, string>(Defaults.Concat(own), StringComparer.Ordinal);
+        Array.ForEach(ReplicationFactors, name => all[name] = $"{Math.Min(brokerCount, ReplicasMax)}");
         foreach (var (name, value) in given ?? Enumerable.Empty<KeyValuePair<string, string>>())
         {
             all[name] = own.ContainsKey(name)

@@ -5,6 +5,7 @@ using System.Linq;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
+using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Settings;
@@ -53,9 +54,11 @@ internal sealed class FaultGateway : IDisposable
         {
             open.ForEach(
                 it => _gates.Add((it.Index, Bind(it.Item.Address), new BrokerProxy(broker: 1, _rules))));
-            var routes = new FaultRoutes(_rules, id => _gates.Sum(it => it.Proxy.Disconnect(id)));
-            _routes =
-                new SmallWebServer(new IPEndPoint(EndOf(_gates[0].Listener).Address, port), routes.Respond);
+            var routes =
+                new FaultRoutes(_rules, id => _gates.Sum(it => it.Proxy.Disconnect(id)), brokerCount: 1);
+            _routes = new SmallWebServer(
+                new IPEndPoint(EndOf(_gates[0].Listener).Address, port),
+                http => JsonRoute.Respond(http, it => Task.FromResult(routes.Serve(it)), FaultRoutes.Usage));
         }
         catch (Exception error) when (error is SocketException or IOException)
         {

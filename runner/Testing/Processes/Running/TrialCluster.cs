@@ -64,7 +64,7 @@ internal sealed class TrialCluster(TestCluster brokers, CancellationToken stop) 
         try
         {
             var wiring =
-                new ClusterWiring { Port = options.Port, RegistryPort = options.RegistryPort, Tap = tap };
+                new ClusterWiring { Ports = [options.Port], RegistryPort = options.RegistryPort, Tap = tap };
             var cluster = new TrialCluster(await TestCluster.Start(brokerCount, settings, wiring), stop);
             cluster._session = new ClientSession(cluster.Target);
             return cluster;

@@ -1,0 +1,72 @@
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Threading.Tasks;
+using Testbed.Net;
+using Testbed.Node.Requests.Monitoring;
+using Testbed.Node.Settings;
+using Testbed.Runner.Monitoring;
+using Testbed.Runner.Serving;
+using Testbed.Runner.Web;
+using Testbed.Testing;
+
+namespace Testbed.Runner.Commands;
+
+/// <summary>
+/// Gives each broker of a test cluster its log, and its web console when somebody first asks for it.
+/// </summary>
+internal sealed class BrokerConsoles(TextWriter error) : IAsyncDisposable
+{
+    private readonly NodeLog _log = new(TextWriter.Synchronized(error));
+    private readonly ConcurrentDictionary<int, (NodeMonitor Monitor, NodeSettings Settings)> _brokers = new();
+    private readonly Dictionary<int, WebListener> _consoles = [];
+
+    /// <inheritdoc cref="ClusterWiring.Equip"/>
+    public ShardOptions Equip(ShardOptions shard, NodeSettings settings)
+    {
+        _log.IsJson = settings.Values.Text(BrokerSettingTable.LoggingFormat) == "json";
+        _log.SetLevel(BrokerLoggers.Root, settings.Values.Text(BrokerSettingTable.LoggingLevel));
+        var (monitor, _) = _brokers.GetOrAdd(settings.NodeId.Value, _ => (NewMonitor(settings), settings));
+        return shard with { Trace = new RealTrace { Listener = monitor }, OpenS3 = StoreSession.OpenS3 };
+    }
+
+    /// <summary>Shows a restarted broker at the address that its console had before.</summary>
+    public void Follow(IEnumerable<TestBroker> brokers)
+    {
+        foreach (var broker in brokers.Where(static it => it.IsServing))
+        {
+            _brokers[broker.Id].Monitor.Node = broker.ServingNode;
+        }
+    }
+
+    public string UrlOf(TestBroker serving)
+    {
+        if (!_consoles.TryGetValue(serving.Id, out var console))
+        {
+            Follow([serving]);
+            var (monitor, settings) = _brokers[serving.Id];
+            _consoles[serving.Id] = console = WebListener.Bind(WebSettings.Read(settings)!, monitor, _log);
+        }
+        return console.Url;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var console in _consoles.Values)
+        {
+            await console.DisposeAsync();
+        }
+        foreach (var (monitor, _) in _brokers.Values)
+        {
+            monitor.Dispose();
+        }
+    }
+
+    private NodeMonitor NewMonitor(NodeSettings settings)
+    {
+        var denials = settings.Values.Text(BrokerSettingTable.AuthorizerLog);
+        return new(_log, new ConsoleLog(_log) { DenialsFile = denials }) { Program = new HostProgram() };
+    }
+}
