@@ -1,14 +1,16 @@
 #!/bin/sh
-# Builds and installs the testbed program as one file, or the NuGet packages. Needs git and the .NET 10 SDK.
+# Builds and installs the testbed program as one file, or the NuGet packages. Building needs the .NET 10 SDK.
 set -eu
 
 usage() {
     cat <<'END'
-Usage: sh install.sh [--packages] [--from GIT_URL] [--to DIR] [--uninstall]
+Usage: sh install.sh [--packages] [--from GIT_URL | --archive PATH] [--to DIR] [--uninstall]
 
   --packages      Installs the NuGet packages instead of the program. Makes their folder your
                   package source "testbed", and installs the template testbed-tests.
   --from GIT_URL  Builds a clone of this repository. Default: the checkout that holds this script.
+  --archive PATH  Installs a release's archive, which needs no .NET. PATH is the file, or the folder of
+                  the release. Default: the folder of this script, if it holds a release.
   --to DIR        Installs into DIR. Default: ~/.local/bin, or ~/.local/share/testbed/packages.
   --uninstall     Removes the program, or the packages with source and template. Data directories stay.
 
@@ -50,14 +52,51 @@ build() {
     ) || fail "the build failed, see above. Nothing was installed."
 }
 
-from='' to='' compiler='' uninstall=false packages=false
+# Prints the name that releases have for this machine.
+platform() {
+    uname -sm | sed 's/Linux /linux-/; s/Darwin /osx-/; s/x86_64/x64/; s/aarch64/arm64/'
+}
+
+verify() {
+    sums=$(dirname -- "$1")/SHA256SUMS
+    if [ ! -f "$sums" ]; then
+        echo "There is no $sums, so the checksum of $1 is not checked." >&2
+        return
+    fi
+    sum=$(if command -v sha256sum >/dev/null; then sha256sum; else shasum -a 256; fi <"$1")
+    grep -q "^${sum%% *} " "$sums" || fail "the checksum of $1 is not in $sums. Get both files again."
+}
+
+unpack() {
+    if [ -d "$archive" ]; then set -- "$archive"/testbed-*-"$(platform)".tar.xz; else set -- "$archive"; fi
+    [ $# = 1 ] || fail "$archive has several versions. Give one file to --archive."
+    [ -f "$1" ] || fail "there is no file $1. Give --archive the archive for $(platform), or build a checkout."
+    verify "$1"
+    tar -xJf - -C "$work" <"$1" || fail "cannot unpack $1. It must be a release's .tar.xz, and tar needs xz."
+    mv "$work"/testbed-*-"$(platform)" "$work/out" 2>/dev/null || fail "$1 is not the archive for $(platform)."
+}
+
+copy_packages() {
+    set -- "$archive"/Testbed.Templates.*.nupkg
+    if [ $# != 1 ] || [ ! -f "$1" ]; then
+        fail "with --packages, --archive needs a folder with the NuGet packages of one release."
+    fi
+    mkdir "$work/out"
+    for package in "$archive"/[Tt]estbed.*.nupkg; do
+        verify "$package"
+        cp -- "$package" "$work/out"
+    done
+}
+
+from='' archive='' to='' compiler='' uninstall=false packages=false
 while [ $# -gt 0 ]; do
     case $1 in
-        --from | --to)
+        --from | --to | --archive)
             case ${2:-} in '' | --*) fail "$1 needs a value. See --help." 2 ;; esac
-            if [ "$1" = --from ]; then from=$2; else to=$2; fi
+            case $1 in --from) from=$2 ;; --to) to=$2 ;; *) archive=$2 ;; esac
             shift ;;
         --from=?*) from=${1#*=} ;;
+        --archive=?*) archive=${1#*=} ;;
         --to=?*) to=${1#*=} ;;
         --packages) packages=true ;;
         --uninstall) uninstall=true ;;
@@ -66,6 +105,10 @@ while [ $# -gt 0 ]; do
     esac
     shift
 done
+[ -z "$from" ] || [ -z "$archive" ] || fail "give either --from or --archive." 2
+if [ -z "$from$archive" ] && [ -f "$(dirname -- "$0")/SHA256SUMS" ]; then
+    archive=$(dirname -- "$0")
+fi
 if $packages; then
     to=${to:-$HOME/.local/share/testbed/packages}
 else
@@ -90,8 +133,10 @@ elif $uninstall; then
     exit 0
 fi
 
-dotnet --list-sdks 2>/dev/null | grep -q '^10\.' ||
-    fail "the .NET 10 SDK is missing. Install it from https://dot.net and put dotnet on the PATH."
+if [ -z "$archive" ] || $packages; then
+    dotnet --list-sdks 2>/dev/null | grep -q '^10\.' ||
+        fail "the .NET 10 SDK is missing. Install it from https://dot.net and put dotnet on the PATH."
+fi
 if ! mkdir -p -- "$to" || [ ! -w "$to" ]; then
     fail "cannot write to $to. Choose another folder with --to."
 fi
@@ -109,11 +154,11 @@ if [ -n "$from" ]; then
 else
     sources=$(dirname -- "$0")
 fi
-[ -f "$sources/runner/Testbed.Runner.csproj" ] ||
+[ -n "$archive" ] || [ -f "$sources/runner/Testbed.Runner.csproj" ] ||
     fail "${from:-$sources} does not hold the sources of Testbed. Give their URL with --from."
 
 if $packages; then
-    build pack Testbed.sln --output "$work/out"
+    if [ -n "$archive" ]; then copy_packages; else build pack Testbed.sln --output "$work/out"; fi
     cp "$work"/out/*.nupkg "$to"    # older versions stay for the projects that name them
     template=$(basename "$work"/out/Testbed.Templates.*.nupkg .nupkg)
     unregister
@@ -124,11 +169,11 @@ if $packages; then
     exit 0
 fi
 
-build publish runner --output "$work/out"
+if [ -n "$archive" ]; then unpack; else build publish runner --output "$work/out"; fi
 
 # The rename replaces an older program in one step, also while that program runs.
 cp "$work/out/testbed" "$staged"
-version=$("$staged" --version) || fail "the program does not run in $to. Choose another folder with --to."
+version=$("$staged" --version) || fail "the program does not run in $to. Choose another folder with --to${archive:+, or build it here}."
 mv -f "$staged" "$to/testbed"
 echo "Installed testbed $version as $to/testbed."
 case :$PATH: in

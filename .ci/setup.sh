@@ -7,9 +7,11 @@ export MSBUILDDISABLENODEREUSE=1 MSBUILDTERMINALLOGGER=off
 export UseSharedCompilation=true    # a compiler that starts anew for each project takes twice as long
 export DOTNET_TieredPGO=0           # most processes end before profiling pays off
 export PATH=$PATH:$PWD/artifacts/mongodb/bin:$PWD/artifacts/helm/bin    # last, because they have other programs too
+export PATH=$PATH:$PWD/artifacts/linters/bin
 
 readonly attempts_max=4
 readonly clients=(kcat iproute2 python3-kafka python3-confluent-kafka python3-lz4 python3-snappy python3-zstandard)
+readonly test_runners=(junit5 python3-pytest-xdist python3-pip python3-requests xz-utils)
 
 # Registries fail now and then: tries a command again, after 5, 10, 15 seconds.
 retry() {
@@ -39,10 +41,11 @@ is_installed() {
 
 install_packages() {
     local package wanted=()
-    for package in "${clients[@]}" ; do
+    for package in "${clients[@]}" "${test_runners[@]}"; do
         is_installed "$package" || wanted+=("$package")
     done
     command -v npm >/dev/null || wanted+=(nodejs npm)
+    command -v javac >/dev/null || wanted+=(default-jdk-headless)
     ((${#wanted[@]} == 0)) || retry apt_install "${wanted[@]}"
 }
 
@@ -112,7 +115,17 @@ install_helm() {
 }
 
 install_node_client() {
-    retry npm ci --prefix tests/Interop/node --no-audit --no-fund
+    retry npm ci --prefix tests/Interop/node --no-audit --no-fund && install_typescript
+}
+
+install_typescript() {
+    retry npm ci --prefix runner/Packages/Node --no-audit --no-fund
+}
+
+# Debian has no Ruff. mypy reads the types of the pytest beside it.
+install_linters() {
+    command -v ruff >/dev/null || { command -v micromamba >/dev/null &&
+        retry micromamba create -q -y -p "$PWD/artifacts/linters" --override-channels -c conda-forge ruff=0.16 mypy=2.3 pytest=9.1; }
 }
 
 # The interop tests give these programs to `testbed test`. A build of the whole solution includes them.

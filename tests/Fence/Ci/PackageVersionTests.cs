@@ -20,15 +20,15 @@ public sealed class PackageVersionTests : IDisposable
         Run("git", "init -q");
         Run("git", "add .");
         Run("git", "-c user.name=a -c user.email=a@example.org commit -qm first");
-        Assert.Equal("1.0.20200102.30405", VersionIn("."));
+        Assert.Equal("1.20200102.30405", VersionIn("."));
 
         Run("git", "archive --prefix=unpacked/ -o sources.tar HEAD");
         Run("tar", "-xf sources.tar");
-        Assert.Equal("1.0.20200102.30405", VersionIn("unpacked"));
+        Assert.Equal("1.20200102.30405", VersionIn("unpacked"));
 
         File.WriteAllText(source, "second");
         File.SetLastWriteTimeUtc(source, new DateTime(2100, 6, 7, 0, 8, 9, DateTimeKind.Utc));
-        Assert.Equal("1.0.21000607.809", VersionIn("."));
+        Assert.Equal("1.21000607.809", VersionIn("."));
     }
 
     public void Dispose() => Directory.Delete(_root, recursive: true);

@@ -12,10 +12,11 @@ internal static class FileRules
     [
         ".cs", ".csproj", ".props", ".targets", ".sln", ".md", ".txt", ".json", ".js", ".mjs", ".html",
         ".css", ".py", ".sh", ".properties", ".gz", ".bin", ".editorconfig", ".gitattributes", ".gitignore",
-        ".java", ".yaml", ".service", ".svg", ".slnf", ".png", ".avsc", ".sql", ".jsonl",
+        ".java", ".yaml", ".service", ".svg", ".slnf", ".png", ".avsc", ".sql", ".jsonl", ".ts", ".toml",
+        ".typed", ".xml", ".ini",
     ];
 
-    private static readonly string[] Entries = [".ci/run", ".ci/long"];
+    private static readonly string[] Entries = [".ci/run", ".ci/long", ".ci/release"];
 
     private const UnixFileMode Executable =
         UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;

@@ -13,6 +13,8 @@ internal static class Clients
     public const string KafkaPython = "python3-kafka";
     public const string ConfluentPython = "python3-confluent-kafka";
     public const string KafkaJs = "kafkajs";
+    public const string TestRunners = "pytest, JUnit or TypeScript";
+    public const string Linters = "Ruff or mypy";
     public const string JavaTools = "Kafka's Java tools";
     public const string Chromium = "Chromium";
     public const string Prometheus = "Prometheus";
@@ -42,6 +44,12 @@ internal static class Clients
         new(KafkaJs, "apt-get install nodejs npm && npm ci --prefix tests/Interop/node", true,
             new(() =>
                 OnPath("node") && Directory.Exists(Path.Combine(NodeScripts, "node_modules", "kafkajs")))),
+        new(TestRunners, "source .ci/setup.sh && install_packages && install_node_client", true,
+            new(() => Imports("xdist, pip, requests") && OnPath("javac")
+                && File.Exists("/usr/share/java/junit-jupiter-api.jar")
+                && Directory.Exists($"{RepositoryFolder.Root}/runner/Packages/Node/node_modules"))),
+        new(Linters, "source .ci/setup.sh && install_linters", false,
+            new(() => OnPath("ruff") && OnPath("mypy"))),
         new(Chromium, "apt-get install chromium nodejs npm && npm ci --prefix tests/Interop/node", false,
             new(() => OnPath("chromium") && OnPath("node")
                 && Directory.Exists(Path.Combine(NodeScripts, "node_modules", "playwright-core")))),

@@ -28,6 +28,8 @@ internal enum Need
     Kdc = 1 << 16,
     Helm = 1 << 17,
     Podman = 1 << 20,
+    TestRunners = 1 << 25,
+    Linters = 1 << 26,
 }
 
 /// <summary>CI installs most clients, so a missing one of these fails its tests there.</summary>
@@ -43,6 +45,8 @@ internal static class Needs
         Need.Podman => PodmanImage.Problem,
         Need.OwnHostName => CanBeNamed() ? null : "needs root on Linux and the right to make UTS namespaces",
         Need.DescriptorLimit => OperatingSystem.IsWindows() ? "needs `ulimit -n`" : null,
+        Need.TestRunners => Clients.Find(Clients.TestRunners).SkipReason,
+        Need.Linters => Clients.Find(Clients.Linters).SkipReason,
         Need.Kcat => Clients.Find(Clients.Kcat).SkipReason,
         Need.KafkaPython => Clients.Find(Clients.KafkaPython).SkipReason,
         Need.ConfluentPython => Clients.Find(Clients.ConfluentPython).SkipReason,

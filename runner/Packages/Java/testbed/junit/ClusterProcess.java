@@ -1,0 +1,58 @@
+package testbed.junit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Owns one process of {@code testbed test-cluster}. */
+final class ClusterProcess {
+    private final Process process;
+    private final String description;
+
+    /** Starts the command, and waits for its addresses. */
+    ClusterProcess(List<String> flags) {
+        var arguments = new ArrayList<>(List.of("test-cluster", "--while-input"));
+        arguments.addAll(flags);
+        process = Program.start(new ProcessBuilder(), arguments);
+        try {
+            var output = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8));
+            description = output.readLine();
+            if (description == null) {
+                var reason = new String(process.getErrorStream().readAllBytes(), UTF_8).strip();
+                throw new ClusterException(
+                    "The cluster did not start (exit code " + exitCode() + "). " + reason);
+            }
+        } catch (IOException error) {
+            process.destroy();
+            throw new ClusterException("The cluster did not start.", error);
+        }
+        var log = new BufferedReader(new InputStreamReader(process.getErrorStream(), UTF_8));
+        var logging = new Thread(() -> log.lines().forEach(line -> System.err.println(line)), "testbed log");
+        logging.setDaemon(true);
+        logging.start();
+    }
+
+    String address(String name) {
+        return Json.member(description, name);
+    }
+
+    /** Ends the process, and waits until it has deleted its data. */
+    void close() {
+        try {
+            process.getOutputStream().close();
+        } catch (IOException error) {
+            process.destroy();
+        }
+        if (exitCode() != 0) {
+            throw new ClusterException("The cluster ended with code " + exitCode() + "; see standard error.");
+        }
+    }
+
+    private int exitCode() {
+        return process.onExit().join().exitValue();
+    }
+}

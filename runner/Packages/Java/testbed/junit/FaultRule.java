@@ -1,0 +1,72 @@
+package testbed.junit;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Says which requests a fault hits, and what happens to them. Give it to {@link TestbedCluster#fault}. */
+public final class FaultRule {
+    private final Map<String, Object> members = new LinkedHashMap<>();
+
+    private FaultRule() {
+    }
+
+    /** Starts a rule for the requests of an API, such as "Produce". */
+    public static FaultRule on(String api) {
+        return new FaultRule().with("api", api);
+    }
+
+    /** Matches only requests that name this topic. */
+    public FaultRule forTopic(String topic) {
+        return with("topic", topic);
+    }
+
+    /** Matches only requests with this client.id. */
+    public FaultRule fromClient(String clientId) {
+        return with("clientId", clientId);
+    }
+
+    /** Matches only requests to this broker. */
+    public FaultRule atBroker(int broker) {
+        return with("broker", broker);
+    }
+
+    /** Lets so many matching requests pass first. */
+    public FaultRule after(int count) {
+        return with("after", count);
+    }
+
+    /** Hits at most so many requests. */
+    public FaultRule times(int count) {
+        return with("times", count);
+    }
+
+    /** Responds with this error, such as "NOT_ENOUGH_REPLICAS". */
+    public FaultRule answer(String error) {
+        return with("answer", error);
+    }
+
+    /** Holds the request back; another effect may follow. */
+    public FaultRule delay(Duration delay) {
+        return with("delayMs", delay.toMillis());
+    }
+
+    /** Closes the connection before the broker sees the request. */
+    public FaultRule loseRequest() {
+        return with("loseRequest", true);
+    }
+
+    /** Closes the connection after the broker has acted. */
+    public FaultRule loseResponse() {
+        return with("loseResponse", true);
+    }
+
+    Map<String, Object> members() {
+        return members;
+    }
+
+    private FaultRule with(String name, Object value) {
+        members.put(name, value);
+        return this;
+    }
+}

@@ -1,0 +1,51 @@
+package testbed.junit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.util.Map;
+
+/** Calls the HTTP routes of {@code testbed test-cluster}. */
+final class Routes {
+    /** The routes give up sooner, and say why. */
+    private static final int TIMEOUT_MS = 180_000;
+
+    private final String url;
+
+    Routes(String url) {
+        this.url = url;
+    }
+
+    int number(String path, String member) {
+        return Integer.parseInt(Json.member(call(path, null), member));
+    }
+
+    String post(String path, Map<String, ?> body) {
+        return call(path, Json.write(body));
+    }
+
+    private String call(String path, String body) {
+        try {
+            var address = URI.create(url + path).toURL();
+            var connection = (HttpURLConnection) address.openConnection(Proxy.NO_PROXY);
+            connection.setReadTimeout(TIMEOUT_MS);
+            if (body != null) {
+                connection.setDoOutput(true);
+                connection.getOutputStream().write(body.getBytes(UTF_8));
+            }
+            var isRefused = connection.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST;
+            try (var response = isRefused ? connection.getErrorStream() : connection.getInputStream()) {
+                var reply = new String(response.readAllBytes(), UTF_8);
+                if (isRefused) {
+                    throw new ClusterException(Json.member(reply, "error"));
+                }
+                return reply;
+            }
+        } catch (IOException error) {
+            throw new ClusterException("The cluster at " + url + " does not respond. Was it closed?", error);
+        }
+    }
+}

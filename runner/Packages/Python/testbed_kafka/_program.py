@@ -1,0 +1,34 @@
+"""Finds and runs the program that this package contains."""
+
+import os
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+
+def program_path() -> str:
+    """Returns TESTBED_PROGRAM if it is set, and otherwise the package's own program."""
+    name = "testbed.exe" if sys.platform == "win32" else "testbed"
+    return os.environ.get("TESTBED_PROGRAM") or str(Path(__file__).parent / "bin" / name)
+
+
+def main() -> None:
+    """The `testbed` command."""
+    command = [program_path(), *sys.argv[1:]]
+    try:
+        if sys.platform == "win32":
+            # Windows has no exec. The program gets Ctrl-C too, and decides when to end.
+            signal.signal(signal.SIGINT, signal.SIG_IGN)
+            sys.exit(subprocess.call(command))
+        os.execvp(command[0], command)
+    except OSError as error:
+        sys.exit(cannot_run(error))
+
+
+def cannot_run(error: OSError) -> str:
+    """Returns the message for a program that does not start."""
+    return (
+        f"{program_path()} cannot run ({error.strerror}). "
+        "Install the wheel for this platform, or set TESTBED_PROGRAM to a build that runs here."
+    )

@@ -1,0 +1,3 @@
+"""The release writes its version here."""
+
+__version__ = "PACKAGE_VERSION"
