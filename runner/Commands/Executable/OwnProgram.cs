@@ -9,6 +9,10 @@ namespace Testbed.Runner;
 /// <param name="Arguments">The arguments that precede the program's own, such as the path of its DLL.</param>
 public sealed record OwnProgram(string File, IReadOnlyList<string> Arguments)
 {
+    /// <summary>The program's name in printed commands. That of a package is not on the PATH.</summary>
+    internal static string Name =>
+        Environment.GetEnvironmentVariable("TESTBED_PROGRAM") is [_, ..] path ? path : "testbed";
+
     public static OwnProgram Find()
     {
         var library = typeof(OwnProgram).Assembly.GetName().Name!;

@@ -200,7 +200,10 @@ internal sealed class TestFlags
                 ? [it.Option.Name]
                 : it.Tokens.SelectMany(token => new[] { it.Option.Name, token.Value }));
         string[] words =
-            ["testbed", "test", Replay.Name, $"{one}", .. flags, "--", .. parsed.GetRequiredValue(Service)];
+        [
+            OwnProgram.Name, "test", Replay.Name, $"{one}", .. flags,
+            "--", .. parsed.GetRequiredValue(Service),
+        ];
         return string.Join(' ', words.Select(static it => it is "" ? "\"\"" : ShellWord.Of(it)));
     }
 

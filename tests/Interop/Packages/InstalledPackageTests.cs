@@ -52,6 +52,7 @@ public sealed class InstalledPackageTests(ReleaseFiles release) : IClassFixture<
         Assert.Contains("# pass 4", output);
         await AssertCommand("node_modules/.bin/testbed");
         await AssertNothingStays("node killed.mjs");
+        await AssertNothingStays("node orphaned.mjs");
     }
 
     [FactWith(Need.TestRunners)]

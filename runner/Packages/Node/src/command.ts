@@ -10,7 +10,9 @@ function fail(error: Error): void {
 }
 
 function run(): void {
-  const program = spawn(programPath(), process.argv.slice(2), { stdio: 'inherit' });
+  const path = programPath();
+  process.env.TESTBED_PROGRAM = path; // for the line that repeats a failure
+  const program = spawn(path, process.argv.slice(2), { stdio: 'inherit' });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(signal, () => {
       // On Windows the program gets Ctrl-C itself, and a signal would kill it at once.

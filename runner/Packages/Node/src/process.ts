@@ -36,13 +36,20 @@ export async function startProcess(flags: readonly string[]): Promise<ClusterPro
   for (const handle of handles) {
     handle.unref();
   }
+
+  // A worker of Vitest outlives its killed runner. Elsewhere, this listener could keep a process alive.
+  const end = () => child.stdin.destroy();
+  if (process.env.VITEST !== undefined) {
+    process.once('disconnect', end);
+  }
   return {
     description: JSON.parse(line),
     async close() {
       for (const handle of handles) {
         handle.ref();
       }
-      child.stdin.destroy();
+      process.off('disconnect', end);
+      end();
       const code = await ended;
       if (code !== 0) {
         throw new ClusterError(`The cluster ended with code ${code}; see standard error.`);

@@ -21,7 +21,9 @@ export async function call<T>(url: string, method: string, path: string, body?: 
       .on('error', reject)
       .end(JSON.stringify(body));
   }).catch((error: Error) => {
-    throw new ClusterError(`The cluster at ${url} does not respond (${error.message}). Was it closed?`);
+    throw new ClusterError(
+      `${url} does not respond (${error.message}). Is the cluster closed, or HTTP mocked?`,
+    );
   });
   const reply = (await json(response)) as T & { error?: string };
   if (reply.error !== undefined) {

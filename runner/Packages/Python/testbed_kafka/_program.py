@@ -1,6 +1,7 @@
 """Finds and runs the program that this package contains."""
 
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -16,6 +17,8 @@ def program_path() -> str:
 def main() -> None:
     """The `testbed` command."""
     command = [program_path(), *sys.argv[1:]]
+    if shutil.which("testbed") is None:
+        os.environ["TESTBED_PROGRAM"] = command[0]  # for the line that repeats a failure
     try:
         if sys.platform == "win32":
             # Windows has no exec. The program gets Ctrl-C too, and decides when to end.

@@ -13,10 +13,10 @@ def test_an_order_survives_errors_and_a_dead_leader(testbed: Cluster) -> None:
 
     with testbed.fault("Produce", answer="NOT_ENOUGH_REPLICAS", times=2) as refusals:
         producer.produce("orders", b"a book")
-        producer.flush()
+        assert producer.flush(60) == 0
     testbed.kill(testbed.leader_of("orders"))
     producer.produce("orders", b"a pen")
-    producer.flush()
+    assert producer.flush(60) == 0
 
     consumer = Consumer({**config, "group.id": "shop", "auto.offset.reset": "earliest"})
     consumer.subscribe(["orders"])

@@ -39,7 +39,9 @@ final class Program {
     static Process start(ProcessBuilder builder, List<String> arguments) {
         try {
             var given = System.getenv().getOrDefault("TESTBED_PROGRAM", "");
-            builder.command().add(given.isEmpty() ? unpack().toString() : given);
+            var path = given.isEmpty() ? unpack().toString() : given;
+            builder.environment().put("TESTBED_PROGRAM", path);    // for the line that repeats a failure
+            builder.command().add(path);
             builder.command().addAll(arguments);
             return builder.start();
         } catch (IOException error) {
