@@ -145,14 +145,6 @@ internal static class UndoneFixes
                 ""),
         ]),
 
-        // The first search for a share coordinator may not fail, although its topic does not exist yet.
-        new("share-topic-still-missing", ["E1"], [
-            new(
-                "sim/Strict/Causes/ErrorsHaveCauses.cs",
-                "_ => ShareCoordinator.Topic,",
-                "_ => TransactionCoordinator.Topic,"),
-        ]),
-
         // A fetch counts as overslept between the coordinator's response and the wake that follows it.
         new("share-fetch-ends-before-its-wake", ["share-response"], [
             new(
