@@ -1,4 +1,6 @@
+using System;
 using System.Linq;
+using System.Runtime.Versioning;
 using System.Text.RegularExpressions;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -17,12 +19,17 @@ internal sealed class KerberosAcceptor
 
     private readonly KerberosKeytab _keytab;
     private readonly KerberosRules _rules;
+    private readonly Func<byte[], KerberosResult> _check;
 
     /// <exception cref="SecuritySettingException">The keytab or a rule cannot be used.</exception>
     public KerberosAcceptor(SecuritySource settings, JaasEntry jaas)
     {
         _keytab = KerberosKeytab.Of(jaas);
-        KerberosCalls.RequireLibrary();
+        if (!KerberosSupport.IsPresent)
+        {
+            throw KerberosSupport.Missing();
+        }
+        _check = Check;
         try
         {
             using var library = new KerberosLibrary();
@@ -36,12 +43,13 @@ internal sealed class KerberosAcceptor
     }
 
     public EngineOp<KerberosResult> Check(IShard shard, byte[] token) =>
-        _queue.Run(shard, () => Check(token));
+        _queue.Run(shard, () => _check(token));
 
     /// <summary>The problem may quote names from the peer's ticket, and goes into the log.</summary>
     private static KerberosResult Refusal(string problem) => KerberosResult.Failure(
         string.Concat(problem.Take(ProblemMaxLength).Select(static it => char.IsControl(it) ? '?' : it)));
 
+    [SupportedOSPlatform("linux")]
     private KerberosResult Check(byte[] token)
     {
         try

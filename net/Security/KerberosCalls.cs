@@ -1,5 +1,6 @@
 using System;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Testbed.Net;
 
@@ -7,24 +8,16 @@ namespace Testbed.Net;
 /// The functions of MIT Kerberos (RFC 2744). NegotiateAuthentication calls the same library, but takes no
 /// keytab, and reports clock skew, a wrong principal and an old key all as GenericFailure.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal static unsafe partial class KerberosCalls
 {
-    private const string Gss = "libgssapi_krb5.so.2";
+    public const string Gss = "libgssapi_krb5.so.2";
     private const string Krb5 = "libkrb5.so.3";
     private const StringMarshalling Utf8 = StringMarshalling.Utf8;
 
     /// <summary>Returns the object identifier that the library exports under this name.</summary>
     public static nint Constant(string name) =>
         *(nint*)NativeLibrary.GetExport(NativeLibrary.Load(Gss), name);
-
-    public static void RequireLibrary()
-    {
-        if (!OperatingSystem.IsLinux() || !NativeLibrary.TryLoad(Gss, out _))
-        {
-            throw new SecuritySettingException(
-                $"GSSAPI needs Linux with {Gss}; install the package libgssapi-krb5-2 or krb5-libs");
-        }
-    }
 
     [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = Utf8)]
     public static partial int SetVariable(string name, string value, int overwrites);
@@ -132,6 +125,7 @@ internal static unsafe partial class KerberosCalls
 
 /// <summary>The structure gss_buffer_desc.</summary>
 [StructLayout(LayoutKind.Sequential)]
+[SupportedOSPlatform("linux")]
 internal unsafe struct GssBuffer(byte* start, int length)
 {
     private readonly nint _length = length;

@@ -1,10 +1,12 @@
 using System;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Testbed.Client;
 
 namespace Testbed.Net;
 
 /// <summary>A security context of GSSAPI. The finalizer frees the context of an abandoned login.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed unsafe class KerberosContext : SafeHandle, IKerberosContext
 {
     public KerberosContext()

@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.Versioning;
 using System.Text;
 
 namespace Testbed.Net;
@@ -40,6 +41,7 @@ internal sealed class KerberosException(int code, string words)
     public bool LacksTicket => ErrorOf(code) is Error.TicketExpired or Error.NotInCache or Error.NoCache;
 
     /// <summary>Call it on the thread that has got the status, because the details are kept there.</summary>
+    [SupportedOSPlatform("linux")]
     public static void ThrowIfFailed(uint major, int minor)
     {
         const int OfGss = 1, OfKerberos = 2;

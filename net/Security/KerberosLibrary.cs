@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Text;
 using Testbed.Client;
 using static Testbed.Net.KerberosCalls;
@@ -11,6 +12,7 @@ namespace Testbed.Net;
 /// One use of the Kerberos library by one thread. Each method may block, and throws a
 /// <see cref="KerberosException"/> after a failure. Disposing frees all native objects except contexts.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal sealed unsafe class KerberosLibrary : IDisposable
 {
     private const int ToInitiate = 1, ToAccept = 2;
@@ -28,17 +30,6 @@ internal sealed unsafe class KerberosLibrary : IDisposable
 
     /// <summary>The default realm of krb5.conf; empty if it has none.</summary>
     public string Realm => DefaultRealm(_library, out var realm) == 0 ? realm! : "";
-
-    /// <summary>Makes this process and its children read another krb5.conf.</summary>
-    public static void UseConfig(string path)
-    {
-        const string Variable = "KRB5_CONFIG";
-        if (OperatingSystem.IsLinux() && Environment.GetEnvironmentVariable(Variable) != path)
-        {
-            Environment.SetEnvironmentVariable(Variable, path);
-            _ = SetVariable(Variable, path, overwrites: 1);    // .NET changes only its own copy
-        }
-    }
 
     /// <summary>Replaces the cache's tickets with a new one from the KDC. A failure keeps them.</summary>
     public void FillCache(string cacheName, string principalName, string keytabName)

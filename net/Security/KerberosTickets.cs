@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Linq;
+using System.Runtime.Versioning;
 using System.Threading;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -43,8 +44,28 @@ internal sealed class KerberosTickets : IDisposable
         _refusalPauseMs = settings.Number(Setting.Sasl.KerberosMinTimeBeforeRelogin.Name);
         _renewShare = settings.Share(Setting.Sasl.KerberosTicketRenewWindowFactor.Name)
             + settings.Share(Setting.Sasl.KerberosTicketRenewJitter.Name) * Random.Shared.NextDouble();
-        KerberosCalls.RequireLibrary();
+        if (!KerberosSupport.IsPresent)
+        {
+            throw KerberosSupport.Missing();
+        }
+        Fetch = FetchInQueue;
+        BeginLogins();
+    }
 
+    /// <summary>Why the latest login at the KDC has failed; null after a success.</summary>
+    public string? Problem => _failure?.Problem;
+
+    public TicketSource Fetch { get; }
+
+    public void Dispose()
+    {
+        _isDisposed = true;
+        _wishes.TryAdd(true);
+    }
+
+    [SupportedOSPlatform("linux")]
+    private void BeginLogins()
+    {
         var leftMs = 0L;
         var first = Start(() => leftMs = LogIn());
         first.Join((int)Limits.KerberosWaitMs);
@@ -59,18 +80,9 @@ internal sealed class KerberosTickets : IDisposable
         });
     }
 
-    /// <summary>Why the latest login at the KDC has failed; null after a success.</summary>
-    public string? Problem => _failure?.Problem;
-
-    /// <inheritdoc cref="TicketSource"/>
-    public EngineOp<KerberosResult> Fetch(IShard shard, string host) =>
+    [SupportedOSPlatform("linux")]
+    private EngineOp<KerberosResult> FetchInQueue(IShard shard, string host) =>
         _hosts.GetOrAdd(host, static _ => new KerberosQueue(Silent)).Run(shard, () => FetchOrRenew(host));
-
-    public void Dispose()
-    {
-        _isDisposed = true;
-        _wishes.TryAdd(true);
-    }
 
     private static string ServiceOf(SecuritySource settings, JaasEntry jaas)
     {
@@ -91,6 +103,7 @@ internal sealed class KerberosTickets : IDisposable
         return thread;
     }
 
+    [SupportedOSPlatform("linux")]
     private KerberosResult FetchOrRenew(string host)
     {
         try
@@ -114,6 +127,7 @@ internal sealed class KerberosTickets : IDisposable
         }
     }
 
+    [SupportedOSPlatform("linux")]
     private void KeepRenewing(long leftMs)
     {
         var outagePauseMs = PauseMinMs;
@@ -135,6 +149,7 @@ internal sealed class KerberosTickets : IDisposable
     }
 
     /// <summary>A renewal empties the cache, so it gets the hosts' tickets while the KDC answers.</summary>
+    [SupportedOSPlatform("linux")]
     private long Renew()
     {
         if (_keytab is null && _kinit is not null)
@@ -150,6 +165,7 @@ internal sealed class KerberosTickets : IDisposable
     }
 
     /// <summary>Returns the time until the ticket-granting ticket expires.</summary>
+    [SupportedOSPlatform("linux")]
     private long LogIn()
     {
         try
@@ -190,6 +206,7 @@ internal sealed class KerberosTickets : IDisposable
         }
     }
 
+    [SupportedOSPlatform("linux")]
     private void Forget()
     {
         try

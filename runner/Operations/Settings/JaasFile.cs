@@ -84,7 +84,7 @@ internal static class JaasFile
         {
             if (flag.Split('=', 2) is ["-Djava.security.krb5.conf", var path])
             {
-                KerberosLibrary.UseConfig(File.Exists(path)
+                KerberosSupport.UseConfig(File.Exists(path)
                     ? Path.GetFullPath(path)
                     : throw new CommandException($"{Variable} has {flag}, but that file does not exist"));
             }

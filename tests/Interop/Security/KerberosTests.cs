@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Runtime.Versioning;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -11,6 +12,7 @@ using Xunit;
 namespace Testbed.Tests.Interop;
 
 /// <summary>Logins with a real KDC, and the messages for the usual mistakes.</summary>
+[SupportedOSPlatform("linux")]
 public sealed class KerberosTests : IAsyncLifetime
 {
     private const string Alice = "alice";
