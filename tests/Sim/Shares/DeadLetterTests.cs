@@ -2,7 +2,6 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Node.Settings;
 using Testbed.Sim;
-using Testbed.Wire;
 using Xunit;
 using static Testbed.Client.AcknowledgeType;
 using static Testbed.Tests.Sim.Shares.DeadLetterBench;

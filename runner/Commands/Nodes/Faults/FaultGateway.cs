@@ -58,7 +58,9 @@ internal sealed class FaultGateway : IDisposable
                 new FaultRoutes(_rules, id => _gates.Sum(it => it.Proxy.Disconnect(id)), brokerCount: 1);
             _routes = new SmallWebServer(
                 new IPEndPoint(EndOf(_gates[0].Listener).Address, port),
-                http => JsonRoute.Respond(http, it => Task.FromResult(routes.Serve(it)), FaultRoutes.Usage));
+                http => JsonRoute.Respond(http, Serve, FaultRoutes.Usage));
+
+            Task<JsonReply?> Serve(JsonRoute route) => Task.FromResult(routes.Serve(route));
         }
         catch (Exception error) when (error is SocketException or IOException)
         {
