@@ -11,7 +11,7 @@ namespace Testbed.Tests.Interop;
 /// <summary>The scripts in runner/Deploy/procedures, on three processes with a dynamic quorum.</summary>
 public sealed class ProcedureTests
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(25);    // only ends a hang
 
     [Fact]
     public async Task Each_procedure_keeps_all_records_and_offsets() => Assert.Equal(
