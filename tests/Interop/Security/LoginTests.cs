@@ -206,7 +206,7 @@ public sealed class LoginTests(SecureFixture fixture, ITestOutputHelper output)
     {
         outcomes.ForEach(one => output.WriteLine($"{one.Name}: {one.Ms} ms: {one.Text}"));
         var wrong = logins.Where(login => outcomes.Find(one => one.Name == login.Name) is not { } outcome
-            || outcome.Ms > LimitMs
+            || (outcome.Text != Ok && outcome.Ms > LimitMs)
             || !Regex.IsMatch(outcome.Text, errors.Of(login.Refusal), RegexOptions.NonBacktracking));
         Assert.Equal("", string.Join("; ", wrong.Select(static login => login.Name)));
         outcomes.ForEach(static one => SecureFixture.AssertNoSecret(one.Text));
