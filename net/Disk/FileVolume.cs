@@ -26,11 +26,17 @@ internal sealed class FileVolume(string root, bool canHold) : IVolume
 
     public long HeldBytes => Volatile.Read(ref _heldBytes);
 
-    public DiskSpace Measure()
+    public DiskSpace Measure() => SpaceOf(root);
+
+    public static DiskSpace SpaceOf(string directory)
     {
         try
         {
-            var drive = new DriveInfo(Path.GetFullPath(root));    // Windows rejects a relative path
+            if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)
+            {
+                return LinuxFiles.SpaceOf(directory);
+            }
+            var drive = new DriveInfo(Path.GetFullPath(directory));    // Windows rejects a relative path
             return new DiskSpace(drive.TotalSize, drive.AvailableFreeSpace);
         }
         catch (Exception error) when (DiskFailures.IsFailure(error) || error is ArgumentException)

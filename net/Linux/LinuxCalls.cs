@@ -98,6 +98,10 @@ internal static partial class LinuxCalls
     public static partial int Status(
         int directory, string path, int flags, uint wanted, out FileStatus status);
 
+    [LibraryImport("libc", EntryPoint = "statvfs", SetLastError = true,
+        StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int StatusOfFileSystem(string path, out FileSystemStatus status);
+
     [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
     public static partial int Ioctl(SafeFileHandle file, nuint request, ref byte response);
 

@@ -3,6 +3,7 @@ using System.IO;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
+using Testbed.Foundation;
 
 namespace Testbed.Net;
 
@@ -111,6 +112,21 @@ internal static class LinuxFiles
         {
             return null;    // the C library lacks statx(2)
         }
+    }
+
+    /// <summary>
+    /// Measures a file system. Reserved blocks count neither as used nor as free, as in the percentage of df.
+    /// </summary>
+    public static DiskSpace SpaceOf(string path)
+    {
+        FileSystemStatus status;
+        while (LinuxCalls.StatusOfFileSystem(path, out status) != 0)
+        {
+            ThrowUnlessInterrupted();
+        }
+        var reservedBlocks = long.Max(0, status.FreeBlocks - status.UsableBlocks);
+        return new DiskSpace(
+            (status.Blocks - reservedBlocks) * status.BlockBytes, status.UsableBlocks * status.BlockBytes);
     }
 
     private static void ThrowUnlessInterrupted()

@@ -160,7 +160,7 @@ public readonly record struct Listing(
     IReadOnlyList<long> ModifiedMs);
 
 /// <summary>The capacity of the file system that contains a log directory.</summary>
-/// <param name="TotalBytes">The total size.</param>
+/// <param name="TotalBytes">The used and the usable space together.</param>
 /// <param name="UsableBytes">The space still available for writing.</param>
 public readonly record struct DiskSpace(long TotalBytes, long UsableBytes)
 {

@@ -1,8 +1,8 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Net;
 using Testbed.Node;
 using Testbed.Node.Controller;
 using Testbed.Node.Requests;
@@ -121,16 +121,8 @@ public sealed record NodeReading(NodeStatus Status)
 /// <summary>A log directory and the space on its disk. The sizes are null if they cannot be read.</summary>
 public sealed record DiskReading(string Path, string? OfflineReason, long? TotalBytes, long? UsableBytes)
 {
-    public static DiskReading Of(DirectoryStatus directory)
-    {
-        try
-        {
-            var drive = new DriveInfo(System.IO.Path.GetFullPath(directory.Path));
-            return new(directory.Path, directory.OfflineReason, drive.TotalSize, drive.AvailableFreeSpace);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return new(directory.Path, directory.OfflineReason, null, null);
-        }
-    }
+    public static DiskReading Of(DirectoryStatus directory) =>
+        FileVolume.SpaceOf(directory.Path) is var space && space != DiskSpace.Unknown
+            ? new(directory.Path, directory.OfflineReason, space.TotalBytes, space.UsableBytes)
+            : new(directory.Path, directory.OfflineReason, null, null);
 }

@@ -81,7 +81,7 @@ if [[ $3 == separate ]]; then
     echo ok a lost vote is reported
     exit
 fi
-until [[ $(tb health --wait 120) == 'healthy: 3 of 3'* ]]; do sleep 0.2; done
+until [[ ${report:-} == 'healthy: 3 of 3'* ]]; do report=$(tb health --wait 120); done
 # A cluster without topics has nothing to move.
 "$procedures/add-node.sh" 3 "$(controller 3)"
 "$procedures/drain-broker.sh" 3
