@@ -256,18 +256,22 @@ public sealed class PlanRun : IPlanRun
         _oracles.Shares?.IsDrained = true;
     }
 
-    /// <summary>Uploads in tiny parts take long, so each moves the deadline. Returns it.</summary>
+    /// <summary>Runs until the store is tidy. Returns the deadline, which that work may have moved.</summary>
     private Instant AwaitTiers(Instant deadline)
     {
-        const long UploadMs = 20_000;
-        if (_oracles.Tiers is not { } tiers || !World.Promises.Judges(TierOracles.Tidy, ExcuseForRecovery))
+        if (_oracles.Tiers is not { } tiers)
+        {
+            return deadline;
+        }
+        var (pace, began) = (new TierPace(_plan), World.Now);
+        if (!World.Promises.Judges(TierOracles.Tidy, ExcuseForRecovery.Or(pace.Excuse)))
         {
             return deadline;
         }
         Await(() => tiers.Unfinished() is { } words ? new(TierOracles.Tidy, words) : null, Moved);
         return Moved();
 
-        Instant Moved() => Instant.Max(deadline, tiers.UploadedAt.PlusMs(UploadMs));
+        Instant Moved() => Instant.Max(deadline, pace.Deadline(began, tiers.UploadedAt));
     }
 
     /// <summary>Runs until a check that is too expensive for each event finds nothing.</summary>

@@ -9,9 +9,6 @@ namespace Testbed.Sim.Oracles;
 /// <summary>Compares the store with the logs and the metadata of a cluster that has come to rest.</summary>
 internal sealed class DueTierWork(SimStore store, LogAudit audit, MetadataImage image, TierOracles tiers)
 {
-    /// <summary>An expiry takes up to five rounds, which must fit into the end of a run.</summary>
-    private const long RoundMsMax = 10_000;
-
     /// <summary>Names an upload or a deletion that is still due. Call after the faults have ended.</summary>
     public string? Find()
     {
@@ -64,12 +61,8 @@ internal sealed class DueTierWork(SimStore store, LogAudit audit, MetadataImage 
     }
 
     /// <summary>Only whole segments count toward the size, so that no byte counts in both tiers.</summary>
-    private string? DueExpiry(StoredTier tier, AuditedReplica leader)
+    private static string? DueExpiry(StoredTier tier, AuditedReplica leader)
     {
-        if (audit.ValuesOf(leader).BrokerNumber("remote.log.manager.task.interval.ms") > RoundMsMax)
-        {
-            return null;
-        }
         var (manifest, settings, local) = (tier.Newest, leader.Log.Settings, leader.Segments());
         if (local is [var first, ..] && IsOlder(leader, first.MaxTimestampMs, settings.LocalRetentionMs)
             && first.End <= leader.Partition.LastStableOffset)

@@ -2,6 +2,8 @@ using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Groups;
 using Testbed.Sim.Oracles;
+using Testbed.Sim.Plans;
+using Testbed.Sim.Runs;
 using Testbed.Tests.Sim.Clusters;
 using Testbed.Wire.Messages;
 using Xunit;
@@ -33,6 +35,25 @@ public sealed class FalseAlarmTests
         group.Recorded = new GroupMetadataValue();
 
         Assert.True(LiveGroup.IsSettled(group));
+    }
+
+    [Fact]
+    public void The_store_may_take_minutes_to_become_tidy_with_the_default_interval()
+    {
+        var plan = PlanText.Read("""
+            {
+              "version": 1, "seed": 1, "isStrict": true, "durationMs": 4000, "convergeMs": 60000,
+              "nodes": [{"id":1,"settings":{"remote.log.storage.url":"file:///simulated"}}],
+              "topics": [{"name":"t","configs":{"remote.storage.enable":"true","segment.ms":"1000"}}],
+              "clients": [{"kind":"producer","id":101,"topic":"t","pauseMsMax":300}]
+            }
+            """);
+        var run = new PlanRun(plan);
+
+        Assert.Null(run.Run().Violation);
+
+        Assert.True(run.World.Promises.Of(TierOracles.Tidy) > 0);
+        Assert.True(run.World.Now > new Instant(0).PlusMs(plan.DurationMs + plan.ConvergeMs));
     }
 
     [Fact]
