@@ -83,6 +83,9 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules, C
         }
     }
 
+    /// <summary>Forgets the failure of an earlier start of the node.</summary>
+    public void ForgetFailure() => _failure = null;
+
     public Task Kill() => End(static node => node.Kill());
 
     public Task Stop() => End(static node => node.DisposeAsync().AsTask());

@@ -25,13 +25,12 @@ public sealed class TestCluster : IAsyncDisposable
 
     private readonly ClusterWiring _wiring;
     private readonly List<TestBroker> _brokers = [];
-    private readonly DirectoryInfo _directory;
     private readonly Lazy<RegistryProxy> _registry;
     private bool _isDisposed;
 
-    private TestCluster(DirectoryInfo directory, ClusterWiring wiring)
+    private TestCluster(string directory, ClusterWiring wiring)
     {
-        (_directory, _wiring) = (directory, wiring);
+        (DataDirectory, _wiring) = (directory, wiring);
         Rules = new RequestRules { Tap = wiring.Tap };
         _registry = new(() => new(
             () => _brokers.Find(static broker => broker.IsServing)?.ServingNode, wiring.RegistryPort));
@@ -46,7 +45,7 @@ public sealed class TestCluster : IAsyncDisposable
         _isDisposed ? throw new ObjectDisposedException(nameof(TestCluster)) : _registry.Value.Url;
 
     /// <summary>The folder that has one log directory for each broker, named after its id.</summary>
-    public string DataDirectory => _directory.FullName;
+    public string DataDirectory { get; }
 
     internal int FirstPort => _brokers[0].ClientPort;
 
@@ -67,7 +66,7 @@ public sealed class TestCluster : IAsyncDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(brokers, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(brokers, BrokersMax);
-        var cluster = new TestCluster(Directory.CreateTempSubdirectory("testbed-cluster-"), wiring);
+        var cluster = new TestCluster(Directory.CreateTempSubdirectory("testbed-cluster-").FullName, wiring);
         try
         {
             await cluster.StartBrokers(brokers, settings).ConfigureAwait(false);
@@ -141,15 +140,19 @@ public sealed class TestCluster : IAsyncDisposable
     /// Ends all rules, and resumes or restarts all brokers. Completes when all replicas are in sync again.
     /// Tests that share a cluster call this at their end.
     /// </summary>
-    /// <exception cref="TestClusterException">A broker has stopped by itself, or cannot recover.</exception>
+    /// <exception cref="TestClusterException">
+    /// A broker cannot recover, or had stopped by itself. In the second case, the cluster is healed.
+    /// </exception>
     public async Task Heal()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        ThrowIfFailed();
         Rules.Clear();
         _brokers.ForEach(static broker => broker.Resume());
+        var failed = _brokers.FindAll(static broker => broker.Failure is not null);
+        await Task.WhenAll(failed.Select(static broker => broker.Kill())).ConfigureAwait(false);
         await StartTogether(_brokers.FindAll(static broker => broker.IsDown)).ConfigureAwait(false);
         await MetadataWaits.ForReplicas(_brokers).ConfigureAwait(false);
+        ThrowIfFailed();
     }
 
     /// <summary>
@@ -194,11 +197,15 @@ public sealed class TestCluster : IAsyncDisposable
         ThrowIfFailed();
     }
 
+    /// <summary>Reports each failure once, so that it fails only the test in which it happened.</summary>
     private void ThrowIfFailed()
     {
-        if (_brokers.Find(static broker => broker.Failure is not null) is { } failed)
+        var failed = _brokers.FindAll(static broker => broker.Failure is not null);
+        if (failed.Count > 0)
         {
-            throw new TestClusterException($"Broker {failed.Id} stopped by itself: {failed.Failure}");
+            var lines = failed.ConvertAll(static it => $"Broker {it.Id} stopped by itself: {it.Failure}");
+            failed.ForEach(static broker => broker.ForgetFailure());
+            throw new TestClusterException(string.Join('\n', lines));
         }
     }
 

@@ -56,6 +56,35 @@ public sealed class TestClusterCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task An_existing_topic_must_have_the_wanted_configs()
+    {
+        await using var process = await Start();
+        const string Topic = """{"name":"t","ifNotExists":true,"configs":{"retention.ms":5}}""";
+
+        Assert.Null((await Post("topics", Topic))["error"]);
+        Assert.Null((await Post("topics", Topic))["error"]);
+        var refusal = await Post("topics", Topic.Replace('5', '6'));
+        Assert.Contains("without retention.ms=6", $"{refusal["error"]}");
+        await End(process);
+    }
+
+    [Fact]
+    public async Task A_broker_that_stops_by_itself_is_healed_and_reported_once()
+    {
+        await using var process = await Start("--brokers", "3");
+        var data = $"{(await Get(""))["dataDirectory"]}";
+        Directory.Move(Path.Combine(data, "1"), Path.Combine(data, "gone"));
+        await Deadline.Until(() => Get("health"), static it => it["error"] is not null);
+        Directory.Move(Path.Combine(data, "gone"), Path.Combine(data, "1"));
+
+        Assert.Contains("Broker 1 stopped by itself", $"{(await Post("heal"))["error"]}");
+
+        Assert.Equal("up up up", StatesOf(await Get("health")));
+        Assert.Equal("up up up", StatesOf(await Post("heal")));
+        await End(process);
+    }
+
+    [Fact]
     public async Task The_registry_lists_its_formats_in_the_order_of_Confluent()
     {
         await using var process = await Start();

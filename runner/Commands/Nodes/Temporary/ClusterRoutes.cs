@@ -7,6 +7,7 @@ using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.AspNetCore.Http;
+using Testbed.Node.Controller;
 using Testbed.Testing;
 
 namespace Testbed.Runner.Commands;
@@ -115,21 +116,19 @@ internal sealed class ClusterRoutes(
     {
         var name = given.Text("name") ?? throw new JsonException("give the topic's name");
         var (partitions, configs) = (given.Count("partitions") ?? UsualPartitions, given.Settings("configs"));
-        var known = given.IsOn("ifNotExists")
-            ? (await MetadataWaits.StatusOf(ServingBroker()))?.Image.Topic(name)
-            : null;
-        if (known is null)
+        var image = given.IsOn("ifNotExists") ? (await MetadataWaits.StatusOf(ServingBroker()))?.Image : null;
+        var reply = new JsonObject { ["name"] = name, ["partitions"] = partitions };
+        if (image?.Topic(name) is not { } known)
         {
             await cluster.CreateTopic(name, partitions, configs);
+            return new JsonReply(reply, StatusCodes.Status201Created);
         }
-        else if (known.Partitions.Count != partitions)
-        {
-            throw new TestClusterException(
-                $"The topic {name} exists with {known.Partitions.Count} partitions, not {partitions}. "
-                    + "Use another name, or reset the cluster.");
-        }
-        var status = known is null ? StatusCodes.Status201Created : StatusCodes.Status200OK;
-        return new JsonReply(new JsonObject { ["name"] = name, ["partitions"] = partitions }, status);
+        var stored = image.Configs(new ConfigResource(ConfigResourceType.Topic, name));
+        var difference = known.Partitions.Count != partitions
+            ? $"with {known.Partitions.Count} partitions, not {partitions}"
+            : configs?.Except(stored).Select(static it => $"without {it.Key}={it.Value}").FirstOrDefault();
+        return difference is null ? new JsonReply(reply) : throw new TestClusterException(
+            $"The topic {name} exists {difference}. Use another name, or reset the cluster.");
     });
 
     private Task Heal()
@@ -162,9 +161,15 @@ internal sealed class ClusterRoutes(
 
     private Task<JsonReply> Change(Func<Task> change) => InTurn(async () =>
     {
-        await change();
-        consoles.Follow(cluster.Brokers);
-        return new JsonReply(Describe());
+        try
+        {
+            await change();
+            return new JsonReply(Describe());
+        }
+        finally
+        {
+            consoles.Follow(cluster.Brokers);
+        }
     });
 
     private async Task<JsonReply> InTurn(Func<Task<JsonReply>> work)
