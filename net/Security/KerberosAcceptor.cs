@@ -1,5 +1,4 @@
 using System;
-using System.Linq;
 using System.Runtime.Versioning;
 using System.Text.RegularExpressions;
 using Testbed.Client;
@@ -12,8 +11,6 @@ namespace Testbed.Net;
 /// </summary>
 internal sealed class KerberosAcceptor
 {
-    private const int ProblemMaxLength = 500;
-
     private readonly KerberosQueue _queue =
         new("the ticket was not checked in time; check the load, and the disks of the keytab and /var/tmp");
 
@@ -45,10 +42,6 @@ internal sealed class KerberosAcceptor
     public EngineOp<KerberosResult> Check(IShard shard, byte[] token) =>
         _queue.Run(shard, () => _check(token));
 
-    /// <summary>The problem may quote names from the peer's ticket, and goes into the log.</summary>
-    private static KerberosResult Refusal(string problem) => KerberosResult.Failure(
-        string.Concat(problem.Take(ProblemMaxLength).Select(static it => char.IsControl(it) ? '?' : it)));
-
     [SupportedOSPlatform("linux")]
     private KerberosResult Check(byte[] token)
     {
@@ -61,12 +54,12 @@ internal sealed class KerberosAcceptor
                 return accepted with { User = user };
             }
             accepted.Context!.Dispose();
-            return Refusal(
+            return KerberosResult.Failure(
                 $"{KerberosRules.Name} gives {accepted.User} no name without / and @; add a rule for it");
         }
         catch (KerberosException error)
         {
-            return Refusal(error.Message);
+            return KerberosResult.Failure(error.Message);
         }
         catch (RegexMatchTimeoutException)
         {

@@ -8,7 +8,6 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using Testbed.Foundation;
 using Testbed.Net;
-using Testbed.Node.Requests.Monitoring;
 using Testbed.Node.Settings;
 using Testbed.Runner;
 using Testbed.Runner.Monitoring;
@@ -113,10 +112,9 @@ public sealed class NodeServer : IAsyncDisposable
         IReadOnlyList<KeyValuePair<string, string>> given, NodeLog log, string? notice)
     {
         var reading = NodeSettingsReader.Read(given, ThisMachine.HostName, DirectoryOwner.Of);
-        if (reading.Settings?.Values is { } values)
+        if (reading.Settings is { } settings)
         {
-            log.IsJson = values.Text(BrokerSettingTable.LoggingFormat) == "json";
-            log.SetLevel(BrokerLoggers.Root, values.Text(BrokerSettingTable.LoggingLevel));
+            log.Configure(settings);
         }
         var logger = log.CreateLogger("node");
         if (notice is not null)

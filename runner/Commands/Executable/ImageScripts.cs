@@ -9,8 +9,8 @@ using Testbed.Foundation;
 namespace Testbed.Runner;
 
 /// <summary>
-/// What the Kafka modules of Testcontainers expect of an image. They replace its command with a shell, which
-/// waits for their own script. That script calls a start script of Apache's or Confluent's image.
+/// The Kafka modules of Testcontainers expect these scripts in an image. They replace its command with a
+/// shell, which waits for their own script. That calls a start script of Apache's or Confluent's image.
 /// </summary>
 internal static class ImageScripts
 {

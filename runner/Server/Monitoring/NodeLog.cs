@@ -6,6 +6,7 @@ using System.IO;
 using System.Linq;
 using Microsoft.Extensions.Logging;
 using Testbed.Node.Requests.Monitoring;
+using Testbed.Node.Settings;
 
 namespace Testbed.Runner.Monitoring;
 
@@ -81,6 +82,12 @@ public sealed class NodeLog(TextWriter output, TimeProvider? time = null) : ILog
     /// <summary>Text from a client must not start a line of its own.</summary>
     internal static string OneLine(string text) =>
         string.Concat(text.Select(static letter => char.IsControl(letter) ? '?' : letter));
+
+    internal void Configure(NodeSettings settings)
+    {
+        IsJson = settings.Values.Text(BrokerSettingTable.LoggingFormat) == "json";
+        SetLevel(BrokerLoggers.Root, settings.Values.Text(BrokerSettingTable.LoggingLevel));
+    }
 
     private void Write(string logger, LogLevel level, EventId id, object? state, string message)
     {

@@ -5,7 +5,6 @@ using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Net;
-using Testbed.Node.Requests.Monitoring;
 using Testbed.Node.Settings;
 using Testbed.Runner.Monitoring;
 using Testbed.Runner.Serving;
@@ -20,15 +19,14 @@ namespace Testbed.Runner.Commands;
 internal sealed class BrokerConsoles(TextWriter error) : IAsyncDisposable
 {
     private readonly NodeLog _log = new(TextWriter.Synchronized(error));
-    private readonly ConcurrentDictionary<int, (NodeMonitor Monitor, NodeSettings Settings)> _brokers = new();
+    private readonly ConcurrentDictionary<int, NodeMonitor> _monitors = new();
     private readonly Dictionary<int, WebListener> _consoles = [];
 
     /// <inheritdoc cref="ClusterWiring.Equip"/>
     public ShardOptions Equip(ShardOptions shard, NodeSettings settings)
     {
-        _log.IsJson = settings.Values.Text(BrokerSettingTable.LoggingFormat) == "json";
-        _log.SetLevel(BrokerLoggers.Root, settings.Values.Text(BrokerSettingTable.LoggingLevel));
-        var (monitor, _) = _brokers.GetOrAdd(settings.NodeId.Value, _ => (NewMonitor(settings), settings));
+        _log.Configure(settings);
+        var monitor = _monitors.GetOrAdd(settings.NodeId.Value, _ => NewMonitor(settings));
         return shard with { Trace = new RealTrace { Listener = monitor }, OpenS3 = StoreSession.OpenS3 };
     }
 
@@ -37,7 +35,7 @@ internal sealed class BrokerConsoles(TextWriter error) : IAsyncDisposable
     {
         foreach (var broker in brokers.Where(static it => it.IsServing))
         {
-            _brokers[broker.Id].Monitor.Node = broker.ServingNode;
+            _monitors[broker.Id].Node = broker.ServingNode;
         }
     }
 
@@ -46,8 +44,8 @@ internal sealed class BrokerConsoles(TextWriter error) : IAsyncDisposable
         if (!_consoles.TryGetValue(serving.Id, out var console))
         {
             Follow([serving]);
-            var (monitor, settings) = _brokers[serving.Id];
-            _consoles[serving.Id] = console = WebListener.Bind(WebSettings.Read(settings)!, monitor, _log);
+            console = WebListener.Bind(WebSettings.Read(serving.Settings)!, _monitors[serving.Id], _log);
+            _consoles[serving.Id] = console;
         }
         return console.Url;
     }
@@ -58,7 +56,7 @@ internal sealed class BrokerConsoles(TextWriter error) : IAsyncDisposable
         {
             await console.DisposeAsync();
         }
-        foreach (var (monitor, _) in _brokers.Values)
+        foreach (var monitor in _monitors.Values)
         {
             monitor.Dispose();
         }

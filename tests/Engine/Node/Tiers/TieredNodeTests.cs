@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Node.Tiers;
 
-/// <summary>What clients and operators see of a tiered topic, also while its store fails.</summary>
+/// <summary>Clients and operators use a tiered topic, also while its store fails.</summary>
 public sealed class TieredNodeTests
 {
     private const long Earliest = -2;
