@@ -59,9 +59,18 @@ install_databases() {
     ((${#wanted[@]} == 0)) || install_servers "${wanted[@]}"
 }
 
+# Debian would write a krb5.conf with public KDCs, and start the new servers at each boot.
 install_kdc() {
-    { is_installed krb5-admin-server && is_installed libsasl2-modules-gssapi-mit; } ||
-        install_servers krb5-kdc krb5-admin-server krb5-user libsasl2-modules-gssapi-mit
+    local server new_servers=()
+    for server in krb5-kdc krb5-admin-server; do
+        is_installed "$server" || new_servers+=("$server")
+    done
+    ((${#new_servers[@]} > 0)) || ! is_installed libsasl2-modules-gssapi-mit || return 0
+    [[ -e /etc/krb5.conf ]] || echo '[libdefaults]' | as_root tee /etc/krb5.conf >/dev/null
+    install_servers "${new_servers[@]}" krb5-user libsasl2-modules-gssapi-mit || return
+    for server in "${new_servers[@]}"; do
+        as_root update-rc.d "$server" disable
+    done
 }
 
 # The tests start private servers. While a policy-rc.d returns 101, Debian's packages start no services.
@@ -92,26 +101,24 @@ install_wine() {
     command -v wine >/dev/null || { [[ $(uname -m) == x86_64 ]] && apt_install wine wine64; }
 }
 
-# The S3 server of the tests. Debian has no package of it.
-install_seaweedfs() {
-    local folder=$PWD/artifacts/seaweedfs
-    [[ -n ${TESTBED_SEAWEEDFS:-} || -x $folder/bin/weed ]] || command -v weed >/dev/null ||
-        { command -v micromamba >/dev/null &&
-            retry micromamba create -q -y -p "$folder" --override-channels -c conda-forge seaweedfs; }
+# conda_install FOLDER PACKAGE...: installs what Debian has no package of, below artifacts.
+conda_install() {
+    command -v micromamba >/dev/null &&
+        retry micromamba create -q -y -p "$PWD/artifacts/$1" --override-channels -c conda-forge "${@:2}"
 }
 
-# Debian has no MongoDB.
+# The S3 server of the tests.
+install_seaweedfs() {
+    [[ -n ${TESTBED_SEAWEEDFS:-} || -x artifacts/seaweedfs/bin/weed ]] || command -v weed >/dev/null ||
+        conda_install seaweedfs seaweedfs
+}
+
 install_mongodb() {
-    local folder=$PWD/artifacts/mongodb
-    command -v mongod >/dev/null ||
-        { command -v micromamba >/dev/null &&
-            retry micromamba create -q -y -p "$folder" --override-channels -c conda-forge mongodb; }
+    command -v mongod >/dev/null || conda_install mongodb mongodb
 }
 
 install_helm() {
-    command -v helm >/dev/null ||
-        { command -v micromamba >/dev/null &&
-            retry micromamba create -q -y -p "$PWD/artifacts/helm" --override-channels -c conda-forge kubernetes-helm; }
+    command -v helm >/dev/null || conda_install helm kubernetes-helm
 }
 
 install_node_client() {
@@ -122,10 +129,9 @@ install_typescript() {
     retry npm ci --prefix runner/Packages/Node --no-audit --no-fund
 }
 
-# Debian has no Ruff. mypy reads the types of the pytest beside it.
+# mypy reads the types of the pytest beside it.
 install_linters() {
-    command -v ruff >/dev/null || { command -v micromamba >/dev/null &&
-        retry micromamba create -q -y -p "$PWD/artifacts/linters" --override-channels -c conda-forge ruff=0.16 mypy=2.3 pytest=9.1; }
+    command -v ruff >/dev/null || conda_install linters ruff=0.16 mypy=2.3 pytest=9.1
 }
 
 # The interop tests give these programs to `testbed test`. A build of the whole solution includes them.
