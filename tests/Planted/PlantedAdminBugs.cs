@@ -201,7 +201,7 @@ internal static class PlantedAdminBugs
         // The broker stores the first of two batches, and silently drops the second.
         new("second-batch-dropped", ["raw-response"], [
             new(
-                "engine/Node/Requests/Producing/ProduceHandler.cs",
+                "engine/Node/Requests/Producing/BatchAppender.cs",
                 "var (rules, version) = (",
                 "var frame = BatchFrame.Of(records.Span);\n"
                 + "records = frame.Framing == BatchFraming.Whole ? records[..(int)frame.SizeBytes] : records;"

@@ -74,9 +74,9 @@ internal static class PlantedStrictBugs
         // One full disk makes a broker refuse the records for its other disks.
         new("full-disk-blocks-its-neighbours", ["E1"], [
             new(
-                "engine/Node/Requests/Producing/ProduceHandler.cs",
+                "engine/Node/Requests/Producing/BatchAppender.cs",
                 "!disk.Admits(SpaceUse.Records, records.Length)",
-                "System.Linq.Enumerable.Any(_node.Directories, it => !it.Room.Admits(SpaceUse.Records))"),
+                "System.Linq.Enumerable.Any(node.Directories, it => !it.Room.Admits(SpaceUse.Records))"),
         ]),
 
         // A stalled follower stays in the ISR for too long.
@@ -140,7 +140,7 @@ internal static class PlantedStrictBugs
         // A leader refuses records while any replica is out of sync. The fault that causes that is no excuse.
         new("leader-needs-all-replicas", ["E1"], [
             new(
-                "engine/Node/Requests/Producing/ProduceHandler.cs",
+                "engine/Node/Requests/Producing/BatchAppender.cs",
                 "attempt.Acks == -1 && !partition.HasEnoughInSync",
                 "partition.Leading!.Assignment is var it && it.Isr.Count < it.Replicas.Count"),
         ]) { Replicas = 3 },

@@ -53,7 +53,7 @@ internal static class UndoneFixes
 
         // The leader accepts a batch that no segment can hold.
         new("batch-above-segment-bytes-accepted", ["settings"], [
-            new("engine/Node/Requests/Producing/ProduceHandler.cs", "sizeBytes > limit", "sizeBytes < 0"),
+            new("engine/Node/Requests/Producing/BatchAppender.cs", "sizeBytes > limit", "sizeBytes < 0"),
         ]),
     ];
 
