@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
@@ -14,29 +15,44 @@ public sealed class MovedIsWhole : IDiskWatcher
     public const string PromiseId = "S13";
     private const string Future = "-future";
 
+    /// <summary>When a node last opened a file in a directory, or gave the directory its name.</summary>
+    private readonly Dictionary<(SimDisk, string Directory), Instant> _usedAt = [];
+
     bool IDiskWatcher.WatchesData => false;
 
     public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
     {
-        if (request.Kind != DiskRequestKind.Rename || status != IoStatus.Ok || !request.HasSuffix(Future))
+        if (status != IoStatus.Ok)
         {
             return;
         }
-        var name = request.Path[..request.Path.LastIndexOf('.')];
-        var moved = disk.Tree.FindDirectory(name);
-        foreach (var other in world.Node(disk.Node).Disks.Where(other => other != disk))
+        if (request.Kind == DiskRequestKind.Open)
         {
-            if (moved is not null
-                && other.Tree.FindDirectory(name) is { } left
-                && !new StoredLogLocation(other, left).IsOfOtherTopicThan(new(disk, moved))
-                && world.Promises.Judges(
-                    PromiseId, world.Damage.ExcuseFor(disk).Or(world.Damage.ExcuseFor(other)))
-                && (Missing(left, moved) ?? Undeleted(name, new(other, left), new(disk, moved)))
-                    is { } problem)
-            {
-                var words = $"{name} was moved to {disk.Name}, and a power cut now would leave {problem}";
-                world.Fail(new BrokenPromise(PromiseId, words), disk.Node);
-            }
+            _usedAt[(disk, DiskTree.ParentOf(request.Path))] = world.Now;
+        }
+        else if (request.Kind == DiskRequestKind.Rename && request.HasSuffix(Future))
+        {
+            var name = request.Path[..request.Path.LastIndexOf('.')];
+            _usedAt[(disk, name)] = world.Now;
+            Check(world, disk, name);
+        }
+    }
+
+    private void Check(World world, SimDisk disk, string name)
+    {
+        // A failed disk may still have a replica that the node has since replaced.
+        var source = world.Node(disk.Node).Disks
+            .Where(other => other != disk && other.Tree.FindDirectory(name) is not null)
+            .MaxBy(other => _usedAt.GetValueOrDefault((other, name)));
+        if (disk.Tree.FindDirectory(name) is { } moved
+            && source?.Tree.FindDirectory(name) is { } left
+            && !new StoredLogLocation(source, left).IsOfOtherTopicThan(new(disk, moved))
+            && world.Promises.Judges(
+                PromiseId, world.Damage.ExcuseFor(disk).Or(world.Damage.ExcuseFor(source)))
+            && (Missing(left, moved) ?? Undeleted(name, new(source, left), new(disk, moved))) is { } problem)
+        {
+            var words = $"{name} was moved to {disk.Name}, and a power cut now would leave {problem}";
+            world.Fail(new BrokenPromise(PromiseId, words), disk.Node);
         }
     }
 

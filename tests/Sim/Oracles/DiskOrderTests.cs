@@ -40,6 +40,7 @@ public sealed class DiskOrderTests
         _node.AssertBroken(broken);
     }
 
+    /// <summary>The first disk has a longer log, which the node has replaced and does not move.</summary>
     [Theory]
     [InlineData(true, null)]
     [InlineData(false, "S13")]
@@ -47,23 +48,24 @@ public sealed class DiskOrderTests
     {
         var world = new World(1);
         IShard shard = null!;
-        world.AddNode(Bench.Id, made => shard = made, new NodeOptions { DiskNames = ["old", "new"] });
+        world.AddNode(Bench.Id, made => shard = made, new NodeOptions { DiskNames = ["dead", "old", "new"] });
         world.Trace.AddDiskWatcher(new MovedIsWhole());
         world.RunForMs(1);
-        var names = new[] { "t-0", "t-0.AAAAAAAAAAAAAAAAAAAAKQ-future" };
+        var names = new[] { "t-0", "t-0", "t-0.AAAAAAAAAAAAAAAAAAAAKQ-future" };
         for (var index = 0; index < names.Length; index++)
         {
             var disk = shard.Disks[index];
             Wait(disk.CreateDirectory(names[index]));
             var file = Wait(disk.Open($"{names[index]}/{Segment}", OpenMode.OpenOrCreate)).File!;
-            Wait(disk.Write(file, 0, [TinyBatch.Make(0)]));
-            if (index == 0 || isSynced)
+            Wait(disk.Write(
+                file, 0, index == 0 ? [TinyBatch.Make(0), TinyBatch.Make(1)] : [TinyBatch.Make(0)]));
+            if (index < 2 || isSynced)
             {
                 Wait(disk.Sync(file));
             }
             Wait(disk.SyncDirectory(names[index]));
         }
-        _ = shard.Disks[1].Rename(names[1], names[0]);
+        _ = shard.Disks[2].Rename(names[2], names[0]);
         world.RunForMs(1_000);
         Assert.Equal(broken, world.Violation?.Promise.Id);
 
