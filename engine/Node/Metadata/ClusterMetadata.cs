@@ -4,6 +4,7 @@ using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Quorum;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Metadata;
 
@@ -30,6 +31,9 @@ public sealed class ClusterMetadata(IShard shard) : IMetadataListener
     public string? Problem { get; private set; }
 
     internal MetadataTransaction Transaction { get; private set; } = new();
+
+    /// <summary>The number of records that have lowered a feature level since the node's start.</summary>
+    internal int DowngradeCount { get; private set; }
 
     public void Watch(IMetadataWatcher watcher) => _watchers.Add(watcher);
 
@@ -89,6 +93,10 @@ public sealed class ClusterMetadata(IShard shard) : IMetadataListener
     {
         foreach (var record in records)
         {
+            if (record is FeatureLevelRecord next && next.FeatureLevel < Image.FeatureLevel(next.Name))
+            {
+                DowngradeCount++;
+            }
             MetadataReplay.Apply(Image, record);
         }
         Image.AppliedEnd = end;

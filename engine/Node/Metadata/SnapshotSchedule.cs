@@ -8,7 +8,8 @@ namespace Testbed.Node.Metadata;
 
 /// <summary>
 /// Triggers a metadata snapshot after a configured number of committed bytes or a time interval (KIP-630).
-/// Older records can then be deleted and need not be replayed at startup.
+/// Older records can then be deleted and need not be replayed at startup. A lowered feature level also
+/// triggers one, because an older program would stop at the record with the higher level.
 /// </summary>
 internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
 {
@@ -18,6 +19,7 @@ internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
     private readonly long _bytesMax;
     private readonly long _intervalMs;
     private long _bytesBefore;    // committed bytes when the last snapshot was requested
+    private int _downgradesBefore;
     private bool _isIntervalOver;
     private bool _isWriting;
 
@@ -38,7 +40,8 @@ internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
         SetTimer();
     }
 
-    private bool IsDue => _isIntervalOver || _quorum.CommittedBytes - _bytesBefore >= _bytesMax;
+    private bool IsDue => _isIntervalOver || _metadata.DowngradeCount > _downgradesBefore
+        || _quorum.CommittedBytes - _bytesBefore >= _bytesMax;
 
     /// <summary>False if the image lacks the latest batches, which a snapshot would claim.</summary>
     private bool IsImageWhole => _metadata.Problem is null && !_metadata.Transaction.IsOpen;
@@ -71,6 +74,7 @@ internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
     private async EngineTask Take()
     {
         _bytesBefore = _quorum.CommittedBytes;
+        _downgradesBefore = _metadata.DowngradeCount;
         (_isIntervalOver, _isWriting) = (false, true);
         var records = ImageRecords.Of(_metadata.Image).ToList();
         await _quorum.TakeSnapshot(records, MetadataVersions.Fit(records, _metadata.Image));

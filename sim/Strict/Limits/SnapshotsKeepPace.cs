@@ -10,7 +10,8 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Checks the snapshots of the metadata log from both sides (KIP-630). A node takes no more of them than its
-/// settings ask for. In a quiet cluster it also takes each that is due, and deletes the old ones.
+/// settings and lowered feature levels ask for. In a quiet cluster it also takes each that is due, and
+/// deletes the old ones.
 /// </summary>
 internal sealed class SnapshotsKeepPace(Cluster cluster, Disturbances disturbances)
 {
@@ -18,7 +19,7 @@ internal sealed class SnapshotsKeepPace(Cluster cluster, Disturbances disturbanc
     private const long DueMs = 2_000;
     private const int KeptCount = 2;
 
-    private readonly Dictionary<MetadataQuorum, (int Count, long CommittedBytes)> _taken = [];
+    private readonly Dictionary<MetadataQuorum, (int Count, long CommittedBytes, int Downgrades)> _taken = [];
     private readonly Dictionary<NodeId, string?> _due = [];
     private Instant _lookedAt;
 
@@ -34,9 +35,10 @@ internal sealed class SnapshotsKeepPace(Cluster cluster, Disturbances disturbanc
         var intervalMs = machine.Setting("metadata.log.max.snapshot.interval.ms", 3_600_000);
         var byTime = intervalMs > 0 ? NodeClock.MsAtMost(World.Now.MsSince(default)) / intervalMs : 0;
         var count = _taken.GetValueOrDefault(quorum).Count + 1;
-        _taken[quorum] = (count, quorum.CommittedBytes);
+        var downgrades = machine.Running.Metadata.DowngradeCount;
+        _taken[quorum] = (count, quorum.CommittedBytes, downgrades);
         if (World.Promises.Judges(WaitPromises.TooEarly)
-            && count > byTime + (quorum.CommittedBytes / BytesMaxOf(machine)))
+            && count > byTime + downgrades + (quorum.CommittedBytes / BytesMaxOf(machine)))
         {
             var words = $"the node has taken {count} snapshots for {quorum.CommittedBytes} bytes of metadata";
             World.Fail(new BrokenPromise(WaitPromises.TooEarly, words), node);
@@ -75,6 +77,10 @@ internal sealed class SnapshotsKeepPace(Cluster cluster, Disturbances disturbanc
         if (quorum.CommittedBytes - taken.CommittedBytes >= BytesMaxOf(machine))
         {
             return $"the metadata since the node's snapshot number {taken.Count} exceeds {BytesSetting}";
+        }
+        if (machine.Running.Metadata.DowngradeCount > taken.Downgrades)
+        {
+            return $"a feature level was lowered after the node's snapshot number {taken.Count}";
         }
         var names = machine.Node.Disks
             .SelectMany(static it => it.Tree.FindDirectory(MetadataQuorum.Directory)?.Live.Keys ?? [])

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Testbed.Client;
@@ -70,6 +71,23 @@ public sealed class MetadataSnapshotTests
         _bench.World.RunForMs(HeldRequest.HoldMs);
 
         Assert.Contains(Snapshots(), path => path.Contains($"{end:D20}-"));
+    }
+
+    /// <summary>Kafka 4.3 begins at the newest snapshot, and would stop at the record with level 2.</summary>
+    [Fact]
+    public void Each_node_writes_a_snapshot_after_a_level_is_lowered()
+    {
+        var bench = new ClusterBench(seed: 1, count: 3);
+
+        Assert.Equal(0, SnapshotsAfter(level: 2, FeatureUpdateKind.Upgrade));
+        Assert.Equal(3, SnapshotsAfter(level: 1, FeatureUpdateKind.SafeDowngrade));
+
+        long SnapshotsAfter(short level, FeatureUpdateKind kind)
+        {
+            bench.Run(() => bench.Admin.Features.Update([new("share.version", level, kind)], 5_000));
+            bench.World.RunForMs(2_000);
+            return bench.World.Trace.Marks.GetValueOrDefault("quorum-snapshot-begun");
+        }
     }
 
     /// <summary>After a restart, the node applies its committed batches one by one.</summary>
