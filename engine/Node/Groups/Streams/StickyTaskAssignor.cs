@@ -24,6 +24,7 @@ internal sealed class StickyTaskAssignor
     /// <summary>Returns the new target of each member, in the order of the members.</summary>
     public static IReadOnlyList<SortedSet<StreamsTask>> Assign(
         IReadOnlyList<(string ProcessId, IEnumerable<StreamsTask> Target)> members,
+        ILookup<StreamsTask, int> reporters,
         TopologyLayout layout,
         int standbyReplicas)
     {
@@ -36,15 +37,16 @@ internal sealed class StickyTaskAssignor
             var standbys = tasks.Where(layout.IsStateful)
                 .SelectMany(task => Enumerable.Repeat(task.Standby, copies))
                 .ToList();
-            assignor.Place(tasks, total: tasks.Count);
-            assignor.Place(standbys, total: tasks.Count + standbys.Count);
+            assignor.Place(tasks, reporters, total: tasks.Count);
+            assignor.Place(standbys, reporters, total: tasks.Count + standbys.Count);
         }
         return assignor._loads.Tasks;
     }
 
     /// <param name="tasks">The copies to place.</param>
+    /// <param name="reporters">The members whose disks have state of a task, as after a restart.</param>
     /// <param name="total">The number of copies that the members have afterwards.</param>
-    private void Place(IEnumerable<StreamsTask> tasks, int total)
+    private void Place(IEnumerable<StreamsTask> tasks, ILookup<StreamsTask, int> reporters, int total)
     {
         // Each member has room for its share, and `spare` members have room for one more.
         var (share, spare) = int.DivRem(total, _loads.Tasks.Count);
@@ -53,6 +55,7 @@ internal sealed class StickyTaskAssignor
         Prefer(task => _formerMembers[task]);
         Prefer(WithState);
         Prefer(task => WithState(task).Select(_loads.LeastLoadedBeside));
+        Prefer(task => reporters[task.Active].Select(_loads.LeastLoadedBeside));
         left.Sort();    // spreads each subtopology over the members
         left.ForEach(task => _loads.Add(_loads.LeastLoadedFor(task), task));
         Invariant.Assert(_loads.Tasks.Sum(static it => it.Count) == total);

@@ -54,7 +54,6 @@ internal sealed class StreamsHeartbeats(
         var before = group.HoldingOf(request.MemberId);
         var member = Admit(beat, changes);
         progress.Advance(member, beat.Owned, changes);
-        progress.NoteOffsets(request);
         return Response(beat, member, before);
     }
 
@@ -111,6 +110,7 @@ internal sealed class StreamsHeartbeats(
         {
             changes.Add(StreamsRecords.Topology(group.Id, topology));
         }
+        targets.NoteOffsets(beat.Request);
         targets.Update(known is { InstanceId: not null } ? !member.IsPlacedLike(known) : hasChanged, changes);
         return member;
     }

@@ -53,7 +53,7 @@ internal sealed class StreamsMembers : IHeartbeatMembers
     public IReadOnlySet<string> Subscribed() => new SortedSet<string>(
         Count == 0 ? [] : Layout.Topology.Readers.Select(static it => it.Key), StringComparer.Ordinal);
 
-    public TaskOffsets OffsetsOf(string memberId) => _progress.OffsetsOf(memberId);
+    public TaskOffsets OffsetsOf(string memberId) => _targets.OffsetsOf(memberId);
 
     public void Apply(ICoordinatorKey key, ICoordinatorValue? value) => Group.Apply(key, value);
 

@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
-using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Groups;
 
@@ -8,7 +7,6 @@ namespace Testbed.Node.Groups;
 internal sealed class StreamsProgress(StreamsGroup group, StreamsTargets targets, IGroupHost host)
 {
     private readonly ConsumerSessions _sessions = new();
-    private readonly Dictionary<string, TaskOffsets> _offsets = [];
 
     public Instant NextDeadline => _sessions.NextDeadline;
 
@@ -30,16 +28,6 @@ internal sealed class StreamsProgress(StreamsGroup group, StreamsTargets targets
             RestartRebalanceTimeout(member);
         }
         Renew(member);
-    }
-
-    public TaskOffsets OffsetsOf(string memberId) => _offsets.GetValueOrDefault(memberId) ?? TaskOffsets.None;
-
-    public void NoteOffsets(StreamsGroupHeartbeatRequest request)
-    {
-        if ((request.TaskOffsets ?? request.TaskEndOffsets) is not null)
-        {
-            _offsets[request.MemberId] = OffsetsOf(request.MemberId).With(request, targets.Layout);
-        }
     }
 
     public void RestartTimeouts()
@@ -67,7 +55,7 @@ internal sealed class StreamsProgress(StreamsGroup group, StreamsTargets targets
     {
         Invariant.Assert(group.Find(memberId) is not null);
         _sessions.Forget(memberId);
-        _offsets.Remove(memberId);
+        targets.ForgetOffsets(memberId);
         changes.Add(StreamsRecords.DeleteMember(group.Id, memberId));
         Invariant.Assert(group.Find(memberId) is null);
     }

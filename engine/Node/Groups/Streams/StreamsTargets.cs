@@ -1,5 +1,7 @@
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Groups;
 
@@ -10,6 +12,7 @@ namespace Testbed.Node.Groups;
 internal sealed class StreamsTargets(StreamsGroup group, IGroupHost host)
 {
     private readonly StreamsTopology _unknown = new(new());    // damage to the log can remove the topology
+    private readonly Dictionary<string, TaskOffsets> _offsets = [];
     private TopologyLayout? _layout;
     private long _topicsVersion;
     private Instant _delayEnd;
@@ -45,6 +48,18 @@ internal sealed class StreamsTargets(StreamsGroup group, IGroupHost host)
     /// <summary>Lets the first assignment wait for more members, because moving state is costly.</summary>
     public void OnFirstMember() => _delayEnd = host.Now.PlusMs(Settings.InitialDelayMs);
 
+    public TaskOffsets OffsetsOf(string memberId) => _offsets.GetValueOrDefault(memberId) ?? TaskOffsets.None;
+
+    public void NoteOffsets(StreamsGroupHeartbeatRequest request)
+    {
+        if ((request.TaskOffsets ?? request.TaskEndOffsets) is not null)
+        {
+            _offsets[request.MemberId] = OffsetsOf(request.MemberId).With(request, Layout);
+        }
+    }
+
+    public void ForgetOffsets(string memberId) => _offsets.Remove(memberId);
+
     /// <summary>
     /// An empty group ignores topics and settings, because the time of its last assignment starts the
     /// retention of its offsets.
@@ -67,11 +82,18 @@ internal sealed class StreamsTargets(StreamsGroup group, IGroupHost host)
         Layout.Obstacle is null ? Layout.Topology.Value.Epoch : -1,
         $"{Settings.StandbyReplicas}");
 
+    /// <summary>Returns the indexes of the members that report a task's state, the newest first.</summary>
+    private ILookup<StreamsTask, int> Reporters() => group.Members
+        .SelectMany((member, index) => OffsetsOf(member.Id).Restored.Select(state => (state, index)))
+        .OrderByDescending(static it => it.state.Offset)
+        .ToLookup(it => new StreamsTask(it.state.SubtopologyId, it.state.Partition), it => it.index);
+
     private void Assign(GroupChanges changes)
     {
         Invariant.Assert(group.Epoch > group.AssignmentEpoch);
         var targets = StickyTaskAssignor.Assign(
             [.. group.Members.Select(member => (member.ProcessId, group.TargetOf(member.Id)))],
+            Reporters(),
             Layout,
             Settings.StandbyReplicas);
         foreach (var (member, target) in group.Members.Zip(targets))

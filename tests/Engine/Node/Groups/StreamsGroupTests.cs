@@ -115,6 +115,25 @@ public sealed class StreamsGroupTests
     }
 
     [Fact]
+    public void A_task_goes_to_the_process_that_reports_the_most_of_its_state()
+    {
+        _bench.Topics.Put("t", 2);
+        foreach (var (member, partition) in new[] { ("a", 1), ("b", 0) })
+        {
+            var request = JoinOf(member, host: null);
+            request.TaskOffsets =
+            [
+                new() { SubtopologyId = "0", Partition = partition, Offset = 9 },
+                new() { SubtopologyId = "0", Partition = 1 - partition, Offset = 2 },
+            ];
+            Send(request, version: 1);
+        }
+        _bench.PassMs(3_000);
+
+        Assert.Equal([1], Join("a").ActiveTasks!.Single().Partitions);
+    }
+
+    [Fact]
     public void A_static_member_returns_to_its_tasks_without_a_new_epoch()
     {
         _bench.Topics.Put("t", 2);
