@@ -78,6 +78,10 @@ internal sealed class ShareStateTable(
             var (start, count) = (entry.State.StartOffset, entry.State.CompleteCount);
             change = change with { StartOffset = start, CompleteCount = count };
         }
+        else if (change.StartOffset == entry.State.StartOffset)
+        {
+            change = change with { CompleteCount = int.Max(change.CompleteCount, entry.State.CompleteCount) };
+        }
         if (entry.Updates >= updatesPerSnapshot)
         {
             Snapshot(key, Merged(entry.State, change), wallMs);

@@ -13,7 +13,8 @@ internal sealed record StoredShare(int StateEpoch, int LeaderEpoch, long Start, 
         ImmutableSortedDictionary<long, (int, DeliveryState)>.Empty;
 
     public static StoredShare Of(ShareState state) =>
-        new StoredShare(state.StateEpoch, state.LeaderEpoch, state.StartOffset, 0).With(state);
+        new StoredShare(state.StateEpoch, state.LeaderEpoch, state.StartOffset, state.CompleteCount)
+            .With(state);
 
     public bool IsDone(long offset) =>
         offset < Start || Records.Find(offset).State != DeliveryState.Available;
@@ -42,7 +43,9 @@ internal sealed record StoredShare(int StateEpoch, int LeaderEpoch, long Start, 
             }
         }
 
-        var completeCount = change.StartOffset < Start ? CompleteCount : change.CompleteCount;
+        var completeCount = change.StartOffset < Start ? CompleteCount
+            : change.StartOffset == Start ? int.Max(CompleteCount, change.CompleteCount)
+            : change.CompleteCount;
         return new(StateEpoch, int.Max(LeaderEpoch, change.LeaderEpoch), start, completeCount)
         {
             Records = records.ToImmutable(),

@@ -224,6 +224,11 @@ internal sealed class ShareMembers(string id, IGroupHost host) : IHeartbeatMembe
         changes.Add(ShareGroupRecords.DeleteMember(id, member));
         _sessions.Forget(member);
         NextEpoch(changes);
+        if (Count == 0)
+        {
+            // Without a time, the next member need not wait for the assignment interval (KAFKA-20442).
+            changes.Add(ShareGroupRecords.AssignmentEpoch(id, Group.Epoch, 0));
+        }
     }
 
     private void Renew(string member) => _sessions.Renew(member, host.Now.PlusMs(SessionTimeoutMs));

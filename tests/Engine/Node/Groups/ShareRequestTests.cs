@@ -2,6 +2,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Coordinators;
+using Testbed.Node.Shares;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 using Xunit;
@@ -161,6 +162,29 @@ public sealed class ShareRequestTests
         Assert.Equal(ErrorCode.GroupMaxSizeReached, Join("f").ErrorCode);
         Assert.Equal(ErrorCode.None, Fetch("b").ErrorCode);
         Assert.Equal(ErrorCode.ShareSessionLimitReached, Fetch("c").ErrorCode);
+    }
+
+    [Fact]
+    public void The_last_member_leaves_no_assignment_pending()
+    {
+        Ask<ShareGroupHeartbeatResponse>(
+            new ShareGroupHeartbeatRequest { GroupId = "g", MemberId = "a", MemberEpoch = -1 }, 1);
+
+        var told = Ask<ShareGroupDescribeResponse>(new ShareGroupDescribeRequest { GroupIds = ["g"] }, 1);
+
+        Assert.Equal(told.Groups[0].GroupEpoch, told.Groups[0].AssignmentEpoch);
+    }
+
+    [Fact]
+    public void An_overtaken_write_does_not_raise_the_lag()
+    {
+        var (table, key) = (new ShareStateTable(9, static (_, _) => { }), new ShareKey("g", _topic, 0));
+        table.Initialize(key, stateEpoch: 1, startOffset: 0, wallMs: 0);
+
+        table.Write(key, new(1, 0, 0) { CompleteCount = 5 }, wallMs: 0);
+        table.Write(key, new(1, 0, 0) { CompleteCount = 2 }, wallMs: 0);
+
+        Assert.Equal(5, table.Find(key)!.CompleteCount);
     }
 
     [Fact]
