@@ -70,11 +70,14 @@ public sealed record GroupStatus(
     /// <summary>The group epoch of a streams group; null for other group types.</summary>
     internal int? StreamsEpoch { get; init; }
 
+    internal string Protocol { get; init; } = "";
+
     internal static GroupStatus Of(Group group) => new(
         group.Id,
         group.Members.StateName,
         [.. group.Offsets.All.Select(static one => (one.Key, new Offset(one.Value.Offset)))])
     {
         StreamsEpoch = (group.Members as StreamsMembers)?.Group.Epoch,
+        Protocol = group.Members.GroupType,
     };
 }

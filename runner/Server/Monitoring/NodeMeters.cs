@@ -96,6 +96,16 @@ internal sealed class NodeMeters
         Gauges("testbed.groups", "Groups that this broker coordinates.", static it =>
             it.Status.Groups.CountBy(static one => one.State)
                 .Select(static one => Of(one.Value, ("state", one.Key))));
+        const string Coordinator = "kafka.server.group.coordinator.metrics.";
+        Gauges(Coordinator + "group.count", "Those groups by protocol.", static it =>
+            it.Status.Groups.CountBy(static one => one.Protocol)
+                .Select(static one => Of(one.Value, ("protocol", one.Key))));
+        Gauges(Coordinator + "classic.group.count", "The classic groups among them.", static it =>
+            it.Status.Groups.Where(static one => one.Protocol == "classic")
+                .CountBy(static one => one.State)
+                .Select(static one => Of(one.Value, ("state", one.Key))));
+        Gauge(Coordinator + "offset.count", "The committed offsets of all groups.", static it =>
+            it.Status.Groups.Sum(static one => (long)one.Offsets.Count));
         Gauges("kafka.consumergroup.current.offset", "The committed offset of a group.", static it =>
             from one in it.Status.Groups
             from committed in one.Offsets
@@ -180,6 +190,11 @@ internal sealed class NodeMeters
             "process.cpu.seconds",
             static () => Environment.CpuUsage.TotalTime.TotalSeconds,
             description: "Processor time.");
+        foreach (var name in ProcessIo.Names)
+        {
+            var text = $"The count {name} in {ProcessIo.Path}.";
+            Gauge($"kafka.server.kafkaserver.linux.disk.{name}", text, _ => ProcessIo.Read(name));
+        }
 
         void Disks(string name, string text, Func<DiskReading, long?> read) => Gauges(name, text, it =>
             from one in it.Disks

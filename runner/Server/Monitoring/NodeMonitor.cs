@@ -171,6 +171,19 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
         .. image.Configs(new(ConfigResourceType.Broker, ""))
             .SetItems(image.Configs(new(ConfigResourceType.Broker, $"{settings.NodeId.Value}")))
             .Select(one => ProtectiveSettings.StoredProblem(settings, one.Key, one.Value))
+            .Append(OverriddenMinInSync(settings, image))
             .OfType<string>(),
     ];
+
+    /// <summary>As in Kafka, a new cluster stores this setting, and then ignores the files.</summary>
+    private static string? OverriddenMinInSync(NodeSettings settings, MetadataImage image)
+    {
+        const string Name = TopicRules.MinInSyncReplicasName;
+        return settings.Values.Given.GetValueOrDefault(Name)?.Trim() is { } given
+            && image.Configs(ConfigResource.Cluster).TryGetValue(Name, out var stored) && stored != given
+            ? $"{Name}={given} has no effect, because the cluster has stored {stored}. Remove it, or run "
+                + "testbed configs --alter --entity-type brokers --entity-default "
+                + $"--add-config {Name}={given}"
+            : null;
+    }
 }

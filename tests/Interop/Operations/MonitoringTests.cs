@@ -34,6 +34,9 @@ public sealed class MonitoringTests
         Assert.Contains("""{consumergroup="a\"\\\nb",topic="t",partition="0"} 1""", metrics);
         Assert.Matches("""bytesout_total\{topic="t"\} [1-9]""", metrics);
         Assert.Matches("""duration_seconds_bucket\{request="Produce",le="\+Inf"\} [1-3]\n""", metrics);
+        Assert.Contains("\nkafka_server_group_coordinator_metrics_offset_count 1\n", metrics);
+        Assert.Contains("""_group_count{protocol="classic"} 1""", metrics);
+        Assert.Equal(File.Exists("/proc/self/io"), metrics.Contains("_linux_disk_read_bytes "));
         var page = await File.ReadAllTextAsync(Path.Combine(RepositoryFolder.Root, "docs", "metrics.md"));
         Assert.All(
             metrics.Split('\n').Where(static line => line.StartsWith("# TYPE")),

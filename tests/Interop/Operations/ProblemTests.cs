@@ -53,6 +53,18 @@ public sealed class ProblemTests
     }
 
     [Fact]
+    public async Task A_node_warns_that_the_stored_minimum_of_replicas_replaces_its_own()
+    {
+        await using var broker = await BrokerProcess.Start("min.insync.replicas=2");
+
+        (await ClientProgram.Run(TestbedProgram.Run(
+            "configs", "--alter", "--entity-type", "brokers", "--entity-default",
+            "--add-config", "min.insync.replicas=1", "--bootstrap-server", broker.Bootstrap))).Succeeded();
+
+        Assert.True(await broker.Says("replicas=2 has no effect, because the cluster has stored 1", Limit));
+    }
+
+    [Fact]
     public async Task The_list_of_groups_says_when_a_coordinator_is_down()
     {
         await using var cluster = await ClusterProcesses.Start(new LoopbackNetwork());
