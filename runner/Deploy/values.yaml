@@ -4,11 +4,12 @@ fullnameOverride: ""    # the name of the objects; by default the release's name
 image:
   repository: registry.example/testbed    # a placeholder: push the image to your own registry
   tag: ""                                 # by default the chart's appVersion
+  pullPolicy: ""
   pullSecrets: []
 
 broker:
   replicaCount: 3
-  persistence: {size: 20Gi, storageClass: ""}
+  persistence: {size: 20Gi, storageClass: ""}    # "-" asks for volumes without a class
   resources:
     requests: {cpu: 500m, memory: 1Gi}
     limits: {memory: 2Gi}    # a node derives its own limits from this one

@@ -5,7 +5,8 @@
 {{- $replicas := min 3 .Values.broker.replicaCount }}
 {{- $service := printf "%s.$(NAMESPACE)" (include "testbed.name" .) }}
 default.replication.factor: {{ $replicas }}
-min.insync.replicas: {{ max 1 (sub $replicas 1) }}
+{{- /* The first value stays when the cluster grows. A single replica is not bound by it. */}}
+min.insync.replicas: {{ ternary 1 2 (eq $replicas 2) }}
 {{- if lt $replicas 3 }}
 offsets.topic.replication.factor: {{ $replicas }}
 transaction.state.log.replication.factor: {{ $replicas }}
@@ -103,6 +104,8 @@ listener.name.{{ lower $listener }}.plain.sasl.jaas.config: >-
 {{- end }}
 {{- with $sasl.superUsers }}
 authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
-super.users: {{ printf "User:node;User:%s" (join ";User:" .) | quote }}
+{{- $users := list "User:node" }}
+{{- range . }}{{ $users = append $users (print "User:" (trimPrefix "User:" .)) }}{{ end }}
+super.users: {{ join ";" $users | quote }}
 {{- end }}
 {{- end }}

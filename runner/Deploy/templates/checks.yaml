@@ -43,6 +43,48 @@
     (not (has .metrics.user .sasl.users)) }}
   {{- fail "set metrics.user to one of sasl.users" }}
 {{- end }}
+{{- range .extraEnvVars }}
+  {{- if hasPrefix "KAFKA_CFG_" .name }}
+    {{- fail (printf "%s of extraEnvVars would have no effect; use config" .name) }}
+  {{- end }}
+{{- end }}
+{{- range $setting, $value := .config }}
+  {{- if and (kindIs "float64" $value) (ge $value 9007199254740992.0) }}
+    {{- fail (printf "Helm would round %s in config; put the number in quotes" $setting) }}
+  {{- end }}
+{{- end }}
+{{- if and .sasl.existingSecret (get .config "authorizer.class.name") }}
+  {{- fail "sasl.superUsers turns ACLs on and admits the nodes; remove authorizer.class.name from config" }}
+{{- end }}
+{{- with and .sasl.existingSecret (get .config "sasl.enabled.mechanisms") }}
+  {{- if not (contains "PLAIN" (upper .)) }}
+    {{- fail "the nodes log in with PLAIN; add it to sasl.enabled.mechanisms" }}
+  {{- end }}
+{{- end }}
+{{- with get .config "metadata.log.dir" }}
+  {{- $mounts := append $.Values.extraVolumeMounts (dict "mountPath" "/var/lib/kafka/data") }}
+  {{- if not (include "testbed.mountOf" (dict "path" . "mounts" $mounts)) }}
+    {{- fail "a restart would lose metadata.log.dir; put it below /var/lib/kafka/data" }}
+  {{- end }}
+{{- end }}
+{{- if hasPrefix "file://" .tieredStorage.url }}
+  {{- $path := trimPrefix "file://" .tieredStorage.url }}
+  {{- if not (include "testbed.mountOf" (dict "path" $path "mounts" .extraVolumeMounts)) }}
+    {{- fail "the folder of tieredStorage.url needs a shared volume in extraVolumeMounts" }}
+  {{- end }}
+{{- end }}
+{{- range $role := list "broker" "controller" }}
+  {{- $own := index $.Values $role "resources" | default dict | deepCopy }}
+  {{- $all := mergeOverwrite ($.Values.broker.resources | default dict | deepCopy) $own }}
+  {{- range $kind, $limit := $all.limits }}
+    {{- $request := dig "requests" $kind 0 $all }}
+    {{- $amount := include "testbed.quantity" $request | float64 }}
+    {{- if and $limit (gt $amount (include "testbed.quantity" $limit | float64)) }}
+      {{- fail (printf "%s.resources requests %v of %s, but has the limit %v; set both"
+          $role $request $kind $limit) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
 {{- if hasKey .podLabels "app" }}
   {{- fail "the selectors use the label app; remove it from podLabels" }}
 {{- end }}

@@ -76,15 +76,18 @@ spec:
           labelSelector:
             matchLabels: {app: {{ $set }}}
       {{- end }}
-      {{- with .image.pullSecrets }}
+      {{- with concat .image.pullSecrets ((.global).imagePullSecrets | default list) }}
       imagePullSecrets:
         {{- range . }}
-        - name: {{ quote . }}
+        - name: {{ if kindIs "map" . }}{{ quote .name }}{{ else }}{{ quote . }}{{ end }}
         {{- end }}
       {{- end }}
       containers:
         - name: testbed
-          image: {{ .image.repository }}:{{ .image.tag | default $.Chart.AppVersion }}
+          image: {{ include "testbed.image" $ }}
+          {{- with .image.pullPolicy }}
+          imagePullPolicy: {{ . }}
+          {{- end }}
           env: {{- include "testbed.variables" $context | nindent 12 }}
           ports:
             - {name: kafka, containerPort: 9092}
@@ -125,8 +128,8 @@ spec:
         name: data
       spec:
         accessModes: [ReadWriteOnce]
-        {{- with $role.persistence.storageClass }}
-        storageClassName: {{ quote . }}
+        {{- with or $role.persistence.storageClass (.global).storageClass (.global).defaultStorageClass }}
+        storageClassName: {{ ternary "" . (eq . "-") | quote }}
         {{- end }}
         resources:
           requests: {storage: {{ $role.persistence.size }}}

@@ -56,13 +56,33 @@ public sealed class HelmChartTests
     [InlineData(Open + "NodePort", "one port for each broker")]
     [InlineData(Open + "LoadBalancer,externalAccess.hosts={a,a,b}", "a different host")]
     [InlineData("sasl.existingSecret=a,metrics.podMonitor=true", "set metrics.user")]
-    public async Task A_wrong_value_is_refused(string values, string words)
+    [InlineData("extraEnvVars[0].name=KAFKA_CFG_LOG_RETENTION_HOURS", "no effect; use config")]
+    [InlineData("broker.resources.limits.memory=512Mi", "requests 1Gi of memory, but has the limit 512Mi")]
+    [InlineData(@"sasl.existingSecret=a,config.authorizer\.class\.name=A", "sasl.superUsers turns")]
+    [InlineData(@"sasl.existingSecret=a,config.sasl\.enabled\.mechanisms=SCRAM-SHA-512", "with PLAIN")]
+    [InlineData("tieredStorage.url=file:///store", "needs a shared volume")]
+    [InlineData("""config={"metadata.log.dir":"/var/lib/kafka/data2"}""", "would lose", "--set-json")]
+    [InlineData("""config={"log.roll.ms":9223372036854775807}""", "in quotes", "--set-json")]
+    public async Task A_wrong_value_is_refused(string values, string words, string flag = "--set")
     {
-        var run = await Render("--set", values);
+        var run = await Render(flag, values);
 
         Assert.Equal(1, run.ExitCode);
         Assert.Contains(words, run.Errors);
     }
+
+    [TheoryWith(Need.Helm)]
+    [InlineData("global.storageClass=nfs", "storageClassName: \"nfs\"")]
+    [InlineData("global.storageClass=nfs,broker.persistence.storageClass=-", "storageClassName: \"\"")]
+    [InlineData("global.imageRegistry=mirror.test", "image: mirror.test/testbed:")]
+    [InlineData("global.imagePullSecrets[0].name=login", "- name: \"login\"")]
+    [InlineData("image.pullPolicy=Never", "imagePullPolicy: Never")]
+    [InlineData("broker.resources.limits.cpu=1", "cpu: 1\n")]
+    [InlineData("sasl.existingSecret=a,sasl.superUsers={User:b,c}", "\"User:node;User:b;User:c\"")]
+    [InlineData("tieredStorage.url=file:///a/b,extraVolumeMounts[0].mountPath=/a/", "file:///a/b")]
+    [InlineData("broker.replicaCount=1,controller.replicaCount=1", "_REPLICAS\n              value: \"2\"")]
+    public async Task A_value_reaches_the_objects(string values, string text) =>
+        Assert.Contains(text, (await Render("--set", values)).Succeeded().Text);
 
     [FactWith(Need.Long | Need.Helm | Need.KafkaJs)]
     public async Task The_default_survives_a_rolling_restart() =>
