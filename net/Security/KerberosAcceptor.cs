@@ -35,7 +35,9 @@ internal sealed class KerberosAcceptor
         }
         catch (KerberosException error)
         {
-            throw new SecuritySettingException($"Kerberos cannot use {_keytab.File}: {error.Message}");
+            throw new SecuritySettingException(
+                $"Kerberos cannot use the key of {_keytab.Principal} in {_keytab.File}: {error.Message}. "
+                    + "The option principal must be a name that `klist -k` lists for that file");
         }
     }
 

@@ -6,7 +6,7 @@ namespace Testbed.Net;
 
 /// <summary>A failure of the Kerberos library. The message adds the usual fix to its words.</summary>
 internal sealed class KerberosException(int code, string words)
-    : Exception(words.TrimEnd('.') + (FixOf(ErrorOf(code)) is { } fix ? $"; {fix}" : ""))
+    : Exception(words.TrimEnd('.') + (FixOf(ErrorOf(code), words) is { } fix ? $"; {fix}" : ""))
 {
     private const long FirstCode = -1_765_328_384;
 
@@ -59,7 +59,7 @@ internal sealed class KerberosException(int code, string words)
 
     private static Error ErrorOf(int code) => (Error)(code - FirstCode);
 
-    private static string? FixOf(Error error) => error switch
+    private static string? FixOf(Error error, string words) => error switch
     {
         Error.UnknownClient or Error.NotInKeytab =>
             "compare the option principal with the KDC's name and with `klist -k KEYTAB`",
@@ -75,6 +75,8 @@ internal sealed class KerberosException(int code, string words)
         Error.NoCommonCipher => "export the keytab with an encryption type that krb5.conf and the KDC permit",
         Error.KdcUnavailable or Error.KdcUnreachable or Error.KdcUnresolved or Error.UnknownRealm =>
             "check that the KDC runs, and that krb5.conf or the file in KRB5_CONFIG names it",
+        _ when words.Contains(".rcache", StringComparison.Ordinal) =>
+            "set KRB5RCACHEDIR to a folder in which the node may write its replay cache",
         _ => null,
     };
 }

@@ -15,9 +15,16 @@ internal sealed record KerberosKeytab(string Principal, string File)
             throw new SecuritySettingException(
                 $"sasl.jaas.config needs a keytab and a principal, as in {JaasEntry.KerberosExample}");
         }
-        var path = file.Split(':', 2) is ["file" or "FILE", var rest] ? rest : file;
+        var path = PathOf(file);
         return new SecuritySource(_ => path).File("keyTab") is [5, 1 or 2, ..]
             ? new KerberosKeytab(name, Path.GetFullPath(path))
             : throw new SecuritySettingException($"keyTab={file} is not a keytab; check it with `klist -k`");
     }
+
+    /// <summary>Whether the entry names a principal, and a keytab that exists.</summary>
+    public static bool IsIn(JaasEntry jaas) => jaas.IsOn("useKeyTab") && jaas.Option("principal") is not null
+        && jaas.Option("keyTab") is { } file && Path.Exists(PathOf(file));
+
+    private static string PathOf(string file) =>
+        file.Split(':', 2) is ["file" or "FILE", var rest] ? rest : file;
 }

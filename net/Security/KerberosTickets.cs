@@ -37,7 +37,7 @@ internal sealed class KerberosTickets : IDisposable
     public KerberosTickets(SecuritySource settings, JaasEntry jaas)
     {
         _service = ServiceOf(settings, jaas);
-        _keytab = jaas.IsOn("useTicketCache") && !jaas.IsOn("useKeyTab") ? null : KerberosKeytab.Of(jaas);
+        _keytab = jaas.IsOn("useTicketCache") && !KerberosKeytab.IsIn(jaas) ? null : KerberosKeytab.Of(jaas);
         _principal = _keytab?.Principal ?? jaas.Option("principal");
         _cache = _keytab is null ? jaas.Option("ticketCache") : $"MEMORY:{Guid.NewGuid()}";
         _kinit = settings[Setting.Sasl.KerberosKinitCmd.Name];

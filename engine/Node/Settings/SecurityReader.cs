@@ -117,7 +117,7 @@ internal sealed class SecurityReader(
         var (jaas, setting) = (listener.JaasOf(mechanism), listener.Own(mechanism, ListenerSecurity.Jaas));
         if (jaas is null && listener.Text(mechanism, ListenerSecurity.Jaas) is not null)
         {
-            errors.Add($"{setting} is malformed; {JaasEntry.Syntax}");
+            errors.Add(Malformed(setting));
         }
         else if (listener.Text(mechanism, Handler) is { Length: > 0 } handler
             && !ProtectiveSettings.IsOfKafka(handler))
@@ -182,6 +182,13 @@ internal sealed class SecurityReader(
         {
             warnings.Add($"{setting} has options that {mechanism} ignores: {unused}");
         }
+        foreach (var (name, value) in listener.JaasOf(mechanism)?.Options ?? [])
+        {
+            if (value.EndsWith('\n'))
+            {
+                warnings.Add($"{name} in {setting} ends with a line break; remove it, as with `echo -n`");
+            }
+        }
         if (listener.Text(mechanism, Handler) is [_, ..] handler && !ProtectiveSettings.IsOfKafka(handler))
         {
             warnings.Add($"{Handler}={handler} is ignored; the node logs in with {setting}");
@@ -222,6 +229,14 @@ internal sealed class SecurityReader(
         {
             errors.Add($"{setting}={mechanism}: choose one of {Supported}, or set {KerberosEntry(listener)}");
         }
+        else if (listener.Text(mechanism, ListenerSecurity.Jaas) is not null
+            && listener.JaasOf(mechanism) is null)
+        {
+            if (!listener.IsServed)    // otherwise CheckMechanism has reported it
+            {
+                errors.Add(Malformed(listener.Own(mechanism, ListenerSecurity.Jaas)));
+            }
+        }
         else if (mechanism is not (BearerName or KerberosName)
             && listener.JaasOf(mechanism)?.Credentials(mechanism) is null)
         {
@@ -231,6 +246,9 @@ internal sealed class SecurityReader(
         }
         listener.LoginMechanism = mechanism;
     }
+
+    private static string Malformed(string setting) =>
+        $"{setting} is malformed, maybe by a quote in a value that lacks its backslash; {JaasEntry.Syntax}";
 
     private static string KerberosEntry(ListenerSecurity listener) =>
         $"{listener.Own(KerberosName, ListenerSecurity.Jaas)}={JaasEntry.KerberosExample}";

@@ -27,6 +27,8 @@ internal static class JaasFile
     private static readonly Regex Section =
         new($@"(?<name>[\w.-]+)\s*\{{(?<body>({Quoted}|[^}}""'])*)\}}", Options);
     private static readonly Regex Entry = new($@"(?<module>[\w.]+)({Quoted}|[^;""'])*;", Options);
+    private static readonly Regex Escaped = new(@"[\\""']", Options);
+    private static readonly Regex Placeholder = new(@"\$\{(?<name>[\w.-]+|/)\}", Options);
 
     /// <summary>
     /// Returns the settings, with the file's entries for each SASL listener that lacks its own.
@@ -54,7 +56,7 @@ internal static class JaasFile
             from mechanism in MechanismsOf(entry.Groups["module"].Value)
             let name = $"{ListenerSecurity.Prefix}{listener}.{mechanism}.{ListenerSecurity.Jaas}"
             where settings.TryAdd(name, entry.Value)
-            select KeyValuePair.Create(name, entry.Value);
+            select KeyValuePair.Create(name, Expand(entry.Value, environment.GetValueOrDefault(Variable)));
         KeyValuePair<string, string>[] all = [.. given, .. added];
         ApplyKerberosFlags(environment.GetValueOrDefault(Variable), settings);
         return all;
@@ -69,9 +71,29 @@ internal static class JaasFile
             && Sections(Environment.GetEnvironmentVariable(Variable))
                 ?.FirstOrDefault(static one => one.Groups["name"].Value == "KafkaClient") is { } section)
         {
-            settings[ListenerSecurity.Jaas] = section.Groups["body"].Value;
+            settings[ListenerSecurity.Jaas] =
+                Expand(section.Groups["body"].Value, Environment.GetEnvironmentVariable(Variable));
         }
         ApplyKerberosFlags(Environment.GetEnvironmentVariable(Variable), settings);
+    }
+
+    /// <summary>Java replaces ${NAME} in a JAAS file with that system property.</summary>
+    private static string Expand(string entry, string? javaFlags) => Placeholder.Replace(
+        entry, found => Escaped.Replace(Property(found.Groups["name"].Value, javaFlags), @"\$0"));
+
+    private static string Property(string name, string? javaFlags)
+    {
+        var flag =
+            Words(javaFlags).LastOrDefault(it => it.StartsWith($"-D{name}=", StringComparison.Ordinal));
+        return flag?.Split('=', 2)[1] ?? name switch
+        {
+            "/" or "file.separator" => $"{Path.DirectorySeparatorChar}",
+            "user.home" => Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
+            "user.name" => Environment.UserName,
+            "user.dir" => Environment.CurrentDirectory,
+            _ => throw new CommandException(
+                $"the JAAS file has ${{{name}}}; add -D{name}=VALUE to {Variable}"),
+        };
     }
 
     private static void ApplyKerberosFlags(string? javaFlags, Dictionary<string, string> settings)

@@ -56,6 +56,27 @@ public sealed class KerberosTests : IAsyncLifetime
             },
         };
         Assert.Contains("orders", (await Kdc.Run(withJavaFlag)).Succeeded(broker).Text);
+        Assert.Equal("", await Errors(Cache.Replace(";", " useKeyTab=true keyTab=absent;")));
+    }
+
+    [FactWith(Need.Kdc)]
+    public async Task A_node_names_the_principal_that_its_keytab_lacks()
+    {
+        var entry = OneNode[1].Replace(Kdc.Service, "kafka/_HOST");
+
+        var run = await Kdc.Run(TestbedProgram.Start([OneNode[0], entry, $"log.dirs={Kdc.PathOf("data")}"]));
+
+        Assert.Matches("the key of kafka/_HOST@.*klist -k", run.Errors);
+    }
+
+    [FactWith(Need.Kdc)]
+    public async Task A_node_names_the_fix_for_its_replay_cache()
+    {
+        string[] absent = [$"KRB5RCACHEDIR={Kdc.PathOf("absent")}"];
+        await using var broker = await BrokerProcess.StartAt(it => With(absent, it), OneNode);
+
+        Assert.Contains("has not accepted", await Errors());
+        await Says(broker, "set KRB5RCACHEDIR");
     }
 
     [FactWith(Need.Kdc)]

@@ -169,6 +169,23 @@ public sealed class KafkaVariablesTests
         Assert.Contains(Read(WithPasswords).Errors, static error => error.Contains("has no users"));
     }
 
+    [Fact]
+    public void A_placeholder_in_the_JAAS_file_never_becomes_a_password()
+    {
+        using var folder = new TemporaryFolder();
+        var file = folder.PathOf("jaas.conf");
+        File.WriteAllText(file, """
+            KafkaServer { a.PlainLoginModule required username="a" password="b" user_a="${a.secret}!"; };
+            """);
+        var variables = $"{WithPasswords}\nKAFKA_OPTS: -Djava.security.auth.login.config={file}";
+
+        var listener = Read(variables + @" -Da.secret=x=""\y").Settings!.Security.Listeners[0];
+
+        Assert.Equal(@"x=""\y!", listener.JaasOf("PLAIN")!.Option("user_a"));
+        Assert.False(new StartSettings(null, [], Parse(variables)).TryCollect(out _, out var problem));
+        Assert.Contains("add -Da.secret=", problem);
+    }
+
     [Theory]
     [InlineData("KAFKA_LOG_DIRS: /a\nKAFKA_VERSION: 4", "log.dirs=/a")]
     [InlineData(
