@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.IO;
 using System.Linq;
+using System.Net.NetworkInformation;
 using System.Text.Json;
 using System.Threading.Tasks;
 using Testbed.Runner;
@@ -88,6 +89,32 @@ public sealed class ClusterCommandTests(ITestOutputHelper output)
         Assert.Single(known.Distinct());
         Assert.Contains("\"partition\":2", known[0]);
         Assert.Contains($"made-{Kills() - 1}", known[0]);
+        await Stop(cluster);
+    }
+
+    /// <summary>A dynamic quorum looks for its voters at their old ports.</summary>
+    [FactWith(Need.Interrupt)]
+    public async Task A_cluster_stops_while_its_nodes_wait_for_a_quorum()
+    {
+        const int OtherPort = BasePort + 10;
+        using var folder = new TemporaryFolder();
+        using var first = new TestbedProcess("cluster", "--data", folder.Path, "--base-port", $"{BasePort}");
+        await first.ReadLine();
+        var upgrade = $"features upgrade --release-version 4.4 --bootstrap-server {Servers[0]}";
+        Assert.Contains("makes the quorum dynamic", (await Run($"{upgrade} --dry-run")).Error);
+        await Deadline.Until(() => Run(upgrade), static it => it is { ExitCode: ExitCode.Ok, Error: "" });
+        await Stop(first);
+
+        using var moved = new TestbedProcess("cluster", "--data", folder.Path, "--base-port", $"{OtherPort}");
+        await Deadline.Until(
+            static () => Task.FromResult(IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners()),
+            static all => all.Any(static it => it.Port == OtherPort + 1_000));
+
+        await Stop(moved);
+    }
+
+    private static async Task Stop(TestbedProcess cluster)
+    {
         cluster.Signal(System.Runtime.InteropServices.PosixSignal.SIGTERM);
         Assert.Equal(ExitCode.Ok, (await cluster.End()).ExitCode);
     }

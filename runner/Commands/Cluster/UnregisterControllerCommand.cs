@@ -54,7 +54,7 @@ internal static class UnregisterControllerCommand
         {
             throw new CommandException(
                 "unregistering a controller needs metadata.version 4.4-IV2. Raise it with "
-                    + "`testbed features upgrade --metadata 4.4`");
+                    + "`testbed features upgrade --metadata 4.4`, which ends the way back to Kafka 4.3");
         }
     }
 }

@@ -44,7 +44,8 @@ public static class MetadataVersions
     /// <summary>Returns an error message if the finalized level is below the needed one.</summary>
     internal static string? Lack(MetadataImage image, short needed, string feature) => LevelOf(image) < needed
         ? $"The current metadata.version does not support {feature}. Raise it with "
-            + $"`testbed features upgrade --feature metadata.version={needed}`."
+            + $"`testbed features upgrade --feature metadata.version={needed}`. "
+            + "No node can then return to a release that lacks this level."
         : null;
 
     /// <summary>

@@ -41,11 +41,11 @@ internal sealed class ClusterCommand(ClusterFlags flags, Output output, ParseRes
         folder.Create();
         new ClusterSettings(flags, parsed).Save(folder, shape);
         using var cluster = new LocalCluster(shape, folder, output);
-        await cluster.Start();
-        folder.BasePort = shape.BasePort;
-        Announce(cluster, shape);
         try
         {
+            await cluster.Start(stop);
+            folder.BasePort = shape.BasePort;
+            Announce(cluster, shape);
             await restarts.Serve(cluster.Restart, stop);
         }
         catch (System.OperationCanceledException)

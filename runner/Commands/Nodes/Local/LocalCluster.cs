@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 
 namespace Testbed.Runner.Cluster.Local;
@@ -33,7 +34,7 @@ internal sealed class LocalCluster(ClusterShape shape, ClusterFolder folder, Out
     /// <exception cref="CommandException">
     /// A node failed to start. That node has printed the reason.
     /// </exception>
-    public async Task Start()
+    public async Task Start(CancellationToken stop)
     {
         var progress = new ProgressLine(output);
         var starting = shape.Nodes.Select(Start).ToList();
@@ -41,7 +42,13 @@ internal sealed class LocalCluster(ClusterShape shape, ClusterFolder folder, Out
         while (ready < starting.Count)
         {
             progress.Show(() => $"{ready} of {shape.NodeCount} nodes are ready");
-            await Task.WhenAny(Task.Delay(100), Task.WhenAll(starting.Select(static node => node.Ready)));
+            var allReady = Task.WhenAll(starting.Select(static node => node.Ready));
+            await Task.WhenAny(Task.Delay(100, stop), allReady);
+            if (stop.IsCancellationRequested)
+            {
+                progress.Clear();
+                throw new OperationCanceledException(stop);
+            }
             if (starting.Find(static node => node.Ready is { IsCompleted: true, Result: false }) is { } ended)
             {
                 progress.Clear();
