@@ -34,7 +34,8 @@ internal sealed class UploadDelay(IShard shard, Partition partition)
         {
             var reason = used > 0
                 ? "the topic's local retention"
-                : "because segments wait only if neither remote.copy.lag.* nor local.retention.* is 0";
+                : "because segments wait only if neither remote.copy.lag.* nor local.retention.* is 0. "
+                    + "To wait only for a size, set remote.copy.lag.ms=-1";
             shard.Trace.Emit(new SettingLowered($"{setting.Name} of {partition.Name.Topic}", used, reason));
         }
     }

@@ -75,7 +75,10 @@ internal static class TierRules
     private static string? LagProblem(TopicSettings settings, Setting<long> lag, long local) =>
         local >= 0 && settings.Get(lag) is var own && own > local
             ? SettingDefinition.Invalid(
-                lag.Name, $"{own}", $"it must not exceed the local retention, {local}")
+                lag.Name,
+                $"{own}",
+                $"it must not exceed the local retention, {local}. Both may come from the brokers' defaults; "
+                    + "give the topic a lower lag in the same request")
             : null;
 
     private static string? OldBrokerProblem(
