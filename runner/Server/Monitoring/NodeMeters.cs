@@ -33,6 +33,7 @@ internal sealed class NodeMeters
         _monitor = monitor;
         Traffic = new TrafficMeters(Meter);
         AddBroker();
+        AddGroups();
         AddPartitions();
         AddController();
         AddMachine();
@@ -85,6 +86,13 @@ internal sealed class NodeMeters
             it.Own.UnderReplicated.Count);
         Gauge("testbed.follower.lag.max", "The most records that a follower lacks.", static it =>
             it.Status.Replicas.Max(static one => (long?)one.FollowerLag) ?? 0);
+
+        void Count(string name, string text, Func<ReplicaStatus, bool> counts) =>
+            Gauge(Replicas + name, text, it => it.Status.Replicas.Count(counts));
+    }
+
+    private void AddGroups()
+    {
         Gauges("testbed.streams.group.epoch", "The epoch of a streams group.", static it =>
             from one in it.Status.Groups
             where one.StreamsEpoch is not null
@@ -97,10 +105,10 @@ internal sealed class NodeMeters
             it.Status.Groups.CountBy(static one => one.State)
                 .Select(static one => Of(one.Value, ("state", one.Key))));
         const string Coordinator = "kafka.server.group.coordinator.metrics.";
-        Gauges(Coordinator + "group.count", "Those groups by protocol.", static it =>
+        Gauges(Coordinator + "group.count", "Groups by protocol.", static it =>
             it.Status.Groups.CountBy(static one => one.Protocol)
                 .Select(static one => Of(one.Value, ("protocol", one.Key))));
-        Gauges(Coordinator + "classic.group.count", "The classic groups among them.", static it =>
+        Gauges(Coordinator + "classic.group.count", "Classic groups by state.", static it =>
             it.Status.Groups.Where(static one => one.Protocol == "classic")
                 .CountBy(static one => one.State)
                 .Select(static one => Of(one.Value, ("state", one.Key))));
@@ -131,9 +139,6 @@ internal sealed class NodeMeters
                     ("group", one.Key.Group),
                     ("topic", topic),
                     ("partition", one.Key.Partition)));
-
-        void Count(string name, string text, Func<ReplicaStatus, bool> counts) =>
-            Gauge(Replicas + name, text, it => it.Status.Replicas.Count(counts));
     }
 
     private void AddPartitions()
