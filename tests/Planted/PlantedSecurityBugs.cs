@@ -59,5 +59,15 @@ internal static class PlantedSecurityBugs
         new("throttled-not-muted", ["Q1"], [
             new(Serving + "Quotas/ConnectionMute.cs", MutesLonger, "ms < 0"),
         ]),
+
+        // A client takes a dead KDC for wrong credentials, and gives up.
+        new("kdc-outage-ends-login", ["A1"], [
+            new("engine/Client/Security/SaslLogin.cs", "? CloseReason.Unreachable :", "? Failure :"),
+        ]),
+
+        // A range in an ACL ignores the bits of its prefix after the last whole byte.
+        new("acl-range-too-wide", ["K8"], [
+            new("engine/Node/Authorization/AddressRange.cs", "rest == 0 ||", "rest >= 0 ||"),
+        ]),
     ];
 }

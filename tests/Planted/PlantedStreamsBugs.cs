@@ -67,5 +67,10 @@ internal static class PlantedStreamsBugs
                 "commit.Generation == holding.Epoch ?",
                 "commit.Generation == holding.Epoch || commit.IsTransactional ?"),
         ]) { NeedsTransactions = true },
+
+        // A static member that returns loses the target assignment of its predecessor.
+        new("streams-instance-loses-target", ["G12"], [
+            new(Folder + "StreamsInstances.cs", "id, [.. target])", "id, [.. target.Clear()])"),
+        ]),
     ];
 }

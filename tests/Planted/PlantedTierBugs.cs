@@ -64,5 +64,8 @@ internal static class PlantedTierBugs
         new("tier-undone-records-kept", ["unsent-read"], [
             new(Takeover, "Fit(found.First(count))", "Fit(found)"),
         ]),
+
+        // A segment is uploaded before remote.copy.lag.ms has passed.
+        new("tier-lag-ignored", ["tier-tidy"], [new(Upkeep, " || from >= dueEnd", "")]),
     ];
 }

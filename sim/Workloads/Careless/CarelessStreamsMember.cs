@@ -49,7 +49,9 @@ internal sealed class CarelessStreamsMember(CarelessClient client, StreamsMember
         var failedJoins = 0;
         while (failedJoins < 3 && client.Stays())
         {
-            var told = await thread.Ask(new StreamsSlips(client, topology).Spoil(thread.Next()));
+            var request = thread.Next();
+            request.TaskOffsets = plan.Version > 0 && request.MemberEpoch == 0 ? StoredState(topology) : null;
+            var told = await thread.Ask(new StreamsSlips(client, topology).Spoil(request));
             if (thread.Self.Epoch > 0)
             {
                 client.Offsets.Work(thread.Self, InputsOf(thread.Owned, topology), oldestVersion: 9);
@@ -76,6 +78,17 @@ internal sealed class CarelessStreamsMember(CarelessClient client, StreamsMember
             await client.Groups.Ask<OffsetDeleteResponse>(reset, version: 0);
         }
     }
+
+    /// <summary>The disk has the state of one task of each subtopology, which may no longer exist.</summary>
+    private List<StreamsGroupHeartbeatRequestTaskOffset> StoredState(SampleTopology topology) =>
+    [
+        .. topology.Subtopologies().Select(it => new StreamsGroupHeartbeatRequestTaskOffset
+        {
+            SubtopologyId = it.SubtopologyId,
+            Partition = client.Random.Below(4),
+            Offset = client.Random.Below(100),
+        }),
+    ];
 
     private async EngineTask Delete(string name)
     {
