@@ -67,6 +67,7 @@ public sealed class DeadLetterTests
         bench.Produce("accepted");
         bench.Acknowledge(Accept);
         volume.Crowd((4 << 20) - 100_000);
+        bench.Cluster.World.RunForMs(1_000);    // the node measures its disk only now and then
 
         AssertBlocked(bench, "Make room");
         volume.Uncrowd();
