@@ -70,7 +70,10 @@ internal sealed class TierFigures(MeasuredCluster node, S3Server store, FigureSh
                 Configs = [new("remote.storage.enable", "true"), new("local.retention.ms", "2000")],
             });
             await node.Clients.Do(() => Offload(partition));
+            var beforeUs = node.ProcessorUs;
             await node.Clients.Do(() => Read(partition));
+            var spentUs = node.ProcessorUs - beforeUs;
+            sheet.Add("Processor time of the node for that read", node.Name, spentUs / 1e6, "s");
             await Download(s3, downloaded);
         }
     }
