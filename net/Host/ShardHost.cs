@@ -2,7 +2,6 @@ using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Diagnostics;
-using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
@@ -55,7 +54,7 @@ public sealed class ShardHost : IShard
         Trace = options.Trace;
         _memory = options.Memory;
         _buffers = new(Math.Min(options.RetainedBufferBytesMax, _memory.CacheBytes), poison: false);
-        _seed = BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong)));
+        _seed = BinaryPrimitives.ReadUInt64LittleEndian(SystemRandom.Bytes(sizeof(ulong)));
         Descriptors = new Descriptors(options.Portable);
         _poller = options.Portable ? new SelectPoller()
             : OperatingSystem.IsLinux() ? new EpollPoller()
@@ -143,7 +142,7 @@ public sealed class ShardHost : IShard
         return stream;
     }
 
-    public void FillSecret(Span<byte> bytes) => RandomNumberGenerator.Fill(bytes);
+    public void FillSecret(Span<byte> bytes) => SystemRandom.Fill(bytes);
 
     public long ReadWorkClock() => Stopwatch.GetElapsedTime(_beganAt).Ticks;
 

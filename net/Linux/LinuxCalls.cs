@@ -1,3 +1,4 @@
+using System;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
@@ -48,6 +49,9 @@ internal static partial class LinuxCalls
     public const int ErrnoBrokenPipe = 32;
     public const int ErrnoNotSupported = 95;
     public const int ErrnoConnectionReset = 104;
+
+    [LibraryImport("libc", EntryPoint = "getrandom", SetLastError = true)]
+    public static partial nint GetRandom(Span<byte> bytes, nint count, uint flags);
 
     [LibraryImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
     public static partial SafeFileHandle EpollCreate(int flags);

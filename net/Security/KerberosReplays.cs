@@ -2,7 +2,7 @@ using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Formats.Asn1;
-using System.Security.Cryptography;
+using Testbed.Client;
 
 namespace Testbed.Net;
 
@@ -36,7 +36,7 @@ internal sealed class KerberosReplays(int countMax = 250_000)
         {
             return false;
         }
-        var hash = BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(ciphertext));
+        var hash = BinaryPrimitives.ReadUInt128BigEndian(Digest.Sha256.Hash(ciphertext));
         lock (_seen)
         {
             while (_byAge.TryPeek(out var oldest) && (oldest.EndMs < nowMs || _byAge.Count > countMax))

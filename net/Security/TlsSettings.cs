@@ -34,6 +34,10 @@ internal sealed class TlsSettings
     /// <exception cref="SecuritySettingException">A setting or a file cannot be used.</exception>
     public TlsSettings(SecuritySource settings, bool isServer)
     {
+        if (OpenSsl.Problem is { } problem)
+        {
+            throw new SecuritySettingException(problem);
+        }
         settings.RefusePlugins(
             "ssl.engine.factory.class", "ssl.trustmanager.algorithm", "ssl.provider", "security.providers");
         _clientAuth = settings["ssl.client.auth"]?.ToLowerInvariant() ?? "none";

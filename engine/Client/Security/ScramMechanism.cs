@@ -23,7 +23,7 @@ public sealed class ScramMechanism
 
     public string Name { get; }
 
-    private HashAlgorithmName Algorithm => Id == 1 ? HashAlgorithmName.SHA256 : HashAlgorithmName.SHA512;
+    private Digest Algorithm => Id == 1 ? Digest.Sha256 : Digest.Sha512;
 
     public static ScramMechanism? Find(sbyte id) =>
         id == Sha256.Id ? Sha256 : id == Sha512.Id ? Sha512 : null;
@@ -33,7 +33,7 @@ public sealed class ScramMechanism
 
     /// <summary>Returns SaltedPassword, from which the keys are derived.</summary>
     public byte[] Salt(string password, ReadOnlySpan<byte> salt, int iterations) =>
-        Rfc2898DeriveBytes.Pbkdf2(password, salt, iterations, Algorithm, Id == 1 ? 32 : 64);
+        Algorithm.Pbkdf2(Encoding.UTF8.GetBytes(password), salt, iterations);
 
     /// <summary>Returns StoredKey, with which the server verifies the client's proof.</summary>
     public byte[] StoredKey(ReadOnlySpan<byte> saltedPassword) => Hash(Sign(saltedPassword, "Client Key"));
@@ -53,9 +53,9 @@ public sealed class ScramMechanism
     }
 
     public byte[] Sign(ReadOnlySpan<byte> key, string text) =>
-        CryptographicOperations.HmacData(Algorithm, key, Encoding.UTF8.GetBytes(text));
+        Algorithm.Hmac(key, Encoding.UTF8.GetBytes(text));
 
-    private byte[] Hash(byte[] bytes) => CryptographicOperations.HashData(Algorithm, bytes);
+    private byte[] Hash(byte[] bytes) => Algorithm.Hash(bytes);
 
     private static byte[] Xor(byte[] into, ReadOnlySpan<byte> other)
     {

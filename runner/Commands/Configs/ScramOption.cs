@@ -2,8 +2,8 @@ using System;
 using System.Buffers.Text;
 using System.Collections.Generic;
 using System.Globalization;
-using System.Security.Cryptography;
 using Testbed.Client;
+using Testbed.Net;
 using Testbed.Node.Controller;
 using Testbed.Wire;
 
@@ -61,7 +61,7 @@ internal sealed class ScramOption
         var option = new ScramOption(
             flag, parts[0].Trim(), parts[^1].Trim() is ['[', .. var fields, ']'] ? fields : "", null);
         var (credential, salt) =
-            (option.Credential, option.Bytes("salt") ?? RandomNumberGenerator.GetBytes(SaltBytes));
+            (option.Credential, option.Bytes("salt") ?? SystemRandom.Bytes(SaltBytes));
         return ScramAlteration.RecordOf(credential, salt, option._fields.ContainsKey("password")
             ? credential.Mechanism.Salt(option.Password, salt, credential.Iterations)
             : option.Bytes("saltedpassword"));

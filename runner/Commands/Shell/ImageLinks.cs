@@ -3,9 +3,9 @@ using System.Formats.Tar;
 using System.IO;
 using System.IO.Compression;
 using System.Linq;
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using Testbed.Client;
 
 namespace Testbed.Runner;
 
@@ -138,7 +138,7 @@ internal sealed class ImageLinks(string folder)
     /// <summary>Stores a blob, and makes the descriptor refer to it.</summary>
     private void Save(JsonNode descriptor, byte[] bytes)
     {
-        descriptor["digest"] = $"sha256:{Convert.ToHexStringLower(SHA256.HashData(bytes))}";
+        descriptor["digest"] = $"sha256:{Convert.ToHexStringLower(Digest.Sha256.Hash(bytes))}";
         descriptor["size"] = bytes.Length;
         File.WriteAllBytes(PathOf(descriptor), bytes);
     }

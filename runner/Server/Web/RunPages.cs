@@ -1,9 +1,9 @@
 using System;
 using System.Diagnostics;
 using System.IO;
-using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Net;
 using Testbed.Server;
 using Testbed.Wire;
 
@@ -45,7 +45,7 @@ internal sealed class RunPages(IHostProgram? program) : IDisposable
                 ? await File.ReadAllBytesAsync(file.FullName, call.Cancel)
                 : throw new CommandException(
                     $"the timeline is larger than the limit of {WebLimits.TimelineBytes} bytes; {Advice}");
-            var id = RandomNumberGenerator.GetHexString(32);
+            var id = SystemRandom.Hex(16);
             _last = new(id, page);
             await call.Respond(new { id, verdict });
         }

@@ -28,11 +28,15 @@ internal sealed record EngineRoom(
     /// </summary>
     private static readonly string[] Hashing =
     [
-        "System.Security.Cryptography.SHA256", "System.Security.Cryptography.SHA512",
-        "System.Security.Cryptography.HMACSHA256", "System.Security.Cryptography.HMACSHA512",
-        "System.Security.Cryptography.Rfc2898DeriveBytes", "System.Security.Cryptography.HashAlgorithmName",
-        "System.Security.Cryptography.CryptographicOperations",
+        "Org.BouncyCastle.Crypto.IDigest", "Org.BouncyCastle.Crypto.Digests.MD5Digest",
+        "Org.BouncyCastle.Crypto.Digests.Sha256Digest", "Org.BouncyCastle.Crypto.Digests.Sha512Digest",
+        "Org.BouncyCastle.Crypto.Macs.HMac", "Org.BouncyCastle.Crypto.ICipherParameters",
+        "Org.BouncyCastle.Crypto.Parameters.KeyParameter", "Org.BouncyCastle.Crypto.PbeParametersGenerator",
+        "Org.BouncyCastle.Crypto.Generators.Pkcs5S2ParametersGenerator",
     ];
+
+    /// <summary>Only for FixedTimeEquals: its hashes take a HashAlgorithmName, which no room has.</summary>
+    private static readonly string[] Comparing = ["System.Security.Cryptography.CryptographicOperations"];
 
     /// <summary>Streams over memory, and the codecs: gzip of the framework, the others of packages.</summary>
     private static readonly string[] Codecs =
@@ -80,8 +84,8 @@ internal sealed record EngineRoom(
         new("Testbed.Compression", "engine/Compression/BannedSymbols.txt", Values, Codecs),
         new("Testbed.Wire", EngineList, Values, []),
         new("Testbed.Log", EngineList, Values, []),
-        new("Testbed.Node", EngineList, Values, [.. Hashing, .. JsonTrees, .. JsonStyle]),
-        new("Testbed.Client", EngineList, Values, Hashing),
+        new("Testbed.Node", EngineList, Values, [.. Comparing, .. JsonTrees, .. JsonStyle]),
+        new("Testbed.Client", EngineList, Values, [.. Hashing, .. Comparing]),
         new("Testbed.Models", EngineList, Values, []),
         new("Testbed.Sim", EngineList, Json, JsonStyle),
     ];

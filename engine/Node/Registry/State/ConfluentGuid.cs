@@ -3,9 +3,9 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Linq;
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Testbed.Client;
 
 namespace Testbed.Node.Registry;
 
@@ -32,8 +32,7 @@ internal static class ConfluentGuid
         }
         Add(schema.Metadata is null ? "" : Present + TextOf(SchemaMetadata.Parse(schema.Metadata)));
         Add(schema.RuleSet is null ? "" : Present + TextOfRules(schema.RuleSet));
-        var hash = CryptographicOperations.HashData(HashAlgorithmName.MD5, bytes.WrittenSpan);
-        return new Guid(hash, bigEndian: true);
+        return new Guid(Digest.Md5.Hash(bytes.WrittenSpan), bigEndian: true);
 
         void Add(string text) => bytes.Write(Encoding.UTF8.GetBytes(text));
     }

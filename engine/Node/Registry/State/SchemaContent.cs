@@ -1,10 +1,10 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Testbed.Client;
 
 namespace Testbed.Node.Registry;
 
@@ -48,7 +48,7 @@ internal sealed record SchemaContent(string Type, string Text, IReadOnlyList<Sto
         var references = References.SelectMany(static it => new[] { it.Name, it.Subject, $"{it.Version}" });
         string[] parts = [Type, Text, Hashed(Metadata), Hashed(RuleSet), .. references];
         var bytes = Encoding.UTF8.GetBytes(string.Concat(parts.Select(static it => $"{it.Length}:{it}")));
-        return new Guid(SHA256.HashData(bytes).AsSpan(0, 16), bigEndian: true);
+        return new Guid(Digest.Sha256.Hash(bytes).AsSpan(0, 16), bigEndian: true);
 
         static string Hashed(string? json) =>
             json is not null && RegistryJson.HasContent(JsonElement.Parse(json)) ? json : "";

@@ -71,7 +71,7 @@ internal sealed class SaslListener(IShard shard, NodeSecurity security, Listener
             : !isEqual ? SaslStep.Failure(WrongPassword, $"the password of {user} is wrong")
             : SaslStep.Success(user, actsAs);
 
-        static byte[] Hash(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
+        static byte[] Hash(string text) => Digest.Sha256.Hash(Encoding.UTF8.GetBytes(text));
     }
 
     private SaslStep CheckToken(string message)

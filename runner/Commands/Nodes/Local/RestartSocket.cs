@@ -3,10 +3,10 @@ using System.Globalization;
 using System.IO;
 using System.IO.Pipes;
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Client;
 
 namespace Testbed.Runner.Cluster.Local;
 
@@ -155,7 +155,7 @@ internal sealed class RestartSocket : IDisposable
     {
         var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
         var isPipe = OperatingSystem.IsWindows();
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(isPipe ? full.ToUpperInvariant() : full));
+        var hash = Digest.Sha256.Hash(Encoding.UTF8.GetBytes(isPipe ? full.ToUpperInvariant() : full));
         var name = $"testbed-{Convert.ToHexStringLower(hash.AsSpan(0, 8))}.socket";
         var path = isPipe ? name : Path.GetFullPath(Path.Combine(Path.GetTempPath(), name));
         return Encoding.UTF8.GetByteCount(path) <= PathBytesMax ? path : Path.Combine("/tmp", name);

@@ -1,11 +1,11 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Net;
 using Testbed.Node.Controller;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Real;
@@ -30,7 +30,7 @@ internal sealed class GuestWorkload(ClientSession session, string prefix)
     private readonly List<string> _groups = [];
 
     /// <summary>The start of all names.</summary>
-    public string Name { get; } = prefix + RandomNumberGenerator.GetHexString(8, lowercase: true);
+    public string Name { get; } = prefix + SystemRandom.Hex(4);
 
     public List<string> LeftOut { get; } = [];
 
@@ -46,7 +46,7 @@ internal sealed class GuestWorkload(ClientSession session, string prefix)
         await session.Run(Create, CancellationToken.None);
         return new Plan
         {
-            Seed = (ulong)RandomNumberGenerator.GetInt32(int.MaxValue),
+            Seed = (ulong)Random.Shared.Next(),
             DurationMs = durationMs,
             Nodes = [],
             Topics = _topics,

@@ -6,8 +6,8 @@ using System.Linq;
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using Testbed.Foundation;
+using Testbed.Net;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Real;
 
@@ -111,7 +111,7 @@ internal sealed class ProcessLayout(Plan plan, string folder, IPNetwork? network
     private NetworkAddress Address(int host, int port) => new($"{_network}.{host}", port);
 
     /// <summary>The first byte keeps the id from starting with a dash, like a flag.</summary>
-    private static string NewId() => Base64Url.EncodeToString([0x4C, .. RandomNumberGenerator.GetBytes(15)]);
+    private static string NewId() => Base64Url.EncodeToString([0x4C, .. SystemRandom.Bytes(15)]);
 
     /// <summary>A listener on all addresses would block a port in this run's network too.</summary>
     private static int FreePorts()

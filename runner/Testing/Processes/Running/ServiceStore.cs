@@ -1,7 +1,7 @@
 using System;
 using System.IO;
+using System.IO.Hashing;
 using System.Linq;
-using System.Security.Cryptography;
 using System.Text;
 using System.Threading;
 
@@ -68,11 +68,11 @@ internal sealed class ServiceStore(RunContext context, ServiceInstances instance
             {
                 return null;
             }
-            using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+            var hash = new XxHash128();
             foreach (var file in files.OrderBy(static file => file.FullName, StringComparer.Ordinal))
             {
-                hash.AppendData(Encoding.UTF8.GetBytes(Path.GetRelativePath(folder.FullName, file.FullName)));
-                hash.AppendData(HashOf(file));
+                hash.Append(Encoding.UTF8.GetBytes(Path.GetRelativePath(folder.FullName, file.FullName)));
+                hash.Append(HashOf(file));
             }
             return Convert.ToHexStringLower(hash.GetCurrentHash());
         }
@@ -90,6 +90,8 @@ internal sealed class ServiceStore(RunContext context, ServiceInstances instance
             return [];
         }
         using var content = file.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        return SHA256.HashData(content);
+        var hash = new XxHash128();
+        hash.Append(content);
+        return hash.GetCurrentHash();
     }
 }

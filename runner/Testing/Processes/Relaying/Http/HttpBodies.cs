@@ -1,10 +1,8 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics.CodeAnalysis;
 using System.IO;
 using System.IO.Compression;
 using System.Linq;
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -14,6 +12,7 @@ using System.Threading.Tasks;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
 using Snappier;
+using Testbed.Client;
 using ZstdSharp;
 
 namespace Testbed.Testing.Processes;
@@ -72,8 +71,9 @@ internal static class HttpBodies
         }
     }
 
-    [SuppressMessage("Security", "CA5351", Justification = "The clients of S3 and SQS check an MD5.")]
-    public static string Md5Of(ReadOnlySpan<byte> content) => Convert.ToHexStringLower(MD5.HashData(content));
+    /// <summary>The clients of S3 and SQS check this hash.</summary>
+    public static string Md5Of(ReadOnlySpan<byte> content) =>
+        Convert.ToHexStringLower(Digest.Md5.Hash(content));
 
     private static byte[] Unpack(byte[] body, string encoding)
     {

@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
-using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using Testbed.Net;
 
 namespace Testbed.Testing.Processes;
 
@@ -28,7 +28,7 @@ internal sealed class SearchDocuments
     /// <summary>Returns the result of the write, with its status as in a response to _bulk.</summary>
     public JsonObject Apply(SearchAction action)
     {
-        var id = action.Id ?? RandomNumberGenerator.GetHexString(IdLength, lowercase: true);
+        var id = action.Id ?? SystemRandom.Hex(IdLength / 2);
         action = action with { Id = id };
         var old = _all.GetValueOrDefault((action.Index, id));
         var body = JsonBodies.ObjectOf(action.Body.Span) ?? [];

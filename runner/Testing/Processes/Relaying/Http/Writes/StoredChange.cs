@@ -1,6 +1,6 @@
 using System;
-using System.Security.Cryptography;
 using System.Text;
+using Testbed.Client;
 
 namespace Testbed.Testing.Processes;
 
@@ -24,7 +24,7 @@ internal sealed record StoredChange(string Resource, ChangeKind Kind)
 
     /// <summary>Keeps only a hash of the name, because a URL may hold a password.</summary>
     public static StoredChange Of(string name, ChangeKind kind) =>
-        new(Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, HashBytes), kind);
+        new(Convert.ToHexStringLower(Digest.Sha256.Hash(Encoding.UTF8.GetBytes(name)), 0, HashBytes), kind);
 }
 
 internal enum ChangeKind
