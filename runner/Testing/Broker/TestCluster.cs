@@ -1,8 +1,7 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
-using System.IO;
 using System.Linq;
+using System.Net;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Wire;
@@ -10,66 +9,99 @@ using Testbed.Wire;
 namespace Testbed.Testing;
 
 /// <summary>
-/// Real brokers in this process, for any Kafka client. The brokers listen on free loopback ports and have the
-/// ids 1, 2 and so on. Disposing the cluster stops them and deletes their data.
+/// Real brokers in this process, for any Kafka client. By default the brokers listen on free loopback ports
+/// and have the ids 1, 2 and so on. Disposing the cluster stops them and deletes their data.
 /// </summary>
-/// <remarks>Calls that kill, restart or pause the same broker must not overlap.</remarks>
+/// <remarks>
+/// Calls that kill, restart or pause the same broker must not overlap. An operation that the cluster cannot
+/// complete throws a <see cref="TestClusterException"/> with the reason.
+/// </remarks>
 public sealed class TestCluster : IAsyncDisposable
 {
-    internal const int BrokersMax = 20;
-    internal const int ControllersMax = 3;
-    private const int DeletePauseMsMax = 2_000;
+    private static readonly TimeSpan UsualTimeout = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan FailoverMax = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan FailoverPoll = TimeSpan.FromMilliseconds(50);
-
-    private readonly ClusterWiring _wiring;
-    private readonly List<TestBroker> _brokers = [];
+    private readonly BrokerSet _brokers;
+    private readonly TestAdmin _admin;
+    private readonly TrafficJournal _journal = new();
     private readonly Lazy<RegistryProxy> _registry;
-    private bool _isDisposed;
+    private readonly Lazy<RegistryProxy> _containerRegistry;
+    private TestAccess? _access;
+    private ProxyOptions? _proxies;
 
-    private TestCluster(string directory, ClusterWiring wiring)
+    private TestCluster(TestClusterOptions options)
     {
-        (DataDirectory, _wiring) = (directory, wiring);
-        Rules = new RequestRules { Tap = wiring.Tap };
-        _registry = new(() => new(
-            () => _brokers.Find(static broker => broker.IsServing)?.ServingNode, wiring.RegistryPort));
+        Options = options;
+        _brokers = new BrokerSet(options);
+        _admin = new TestAdmin(_brokers);
+        Topics = new TestTopics(_brokers, _admin);
+        _registry = new(() => new(_brokers, new(IPAddress.Loopback, options.RegistryPort)));
+        _containerRegistry = new(() => new(_brokers, new(IPAddress.Any, 0)));
     }
 
     /// <summary>The value for a client's bootstrap.servers. It stays the same after restarts.</summary>
     public string BootstrapServers =>
-        string.Join(',', _brokers.Select(static broker => $"{PortReservation.Host}:{broker.ClientPort}"));
+        string.Join(',', Brokers.Select(static broker => $"{PortReservation.Host}:{broker.ClientPort}"));
 
     /// <summary>The value for schema.registry.url. It leads to a broker that is up and not paused.</summary>
-    public string SchemaRegistryUrl =>
-        _isDisposed ? throw new ObjectDisposedException(nameof(TestCluster)) : _registry.Value.Url;
+    public string SchemaRegistryUrl => $"http://{PortReservation.Host}:{PortOf(_registry)}";
+
+    /// <summary>The bootstrap.servers for a client in a container; null without a ContainerHost.</summary>
+    public string? ContainerBootstrapServers => Options.ContainerHost is { } host
+        ? string.Join(',', Brokers.Select(broker => $"{host}:{broker.ContainerPort}"))
+        : null;
+
+    /// <summary>The schema.registry.url for a client in a container; null without a ContainerHost.</summary>
+    public string? ContainerSchemaRegistryUrl =>
+        Options.ContainerHost is { } host ? $"http://{host}:{PortOf(_containerRegistry)}" : null;
+
+    /// <summary>
+    /// Returns the settings with which a client connects and logs in, as in
+    /// <c>new ProducerConfig(kafka.ClientConfig)</c>. Each call returns a copy.
+    /// </summary>
+    public IDictionary<string, string> ClientConfig => Access.ClientConfig(BootstrapServers);
 
     /// <summary>The folder that has one log directory for each broker, named after its id.</summary>
-    public string DataDirectory { get; }
+    public string DataDirectory => _brokers.Folder;
 
-    internal int FirstPort => _brokers[0].ClientPort;
+    internal TestClusterOptions Options { get; }
 
-    internal IReadOnlyList<TestBroker> Brokers => _brokers;
+    internal TestTopics Topics { get; }
 
-    internal RequestRules Rules { get; }
+    internal TestAccess Access => _access!;
+
+    internal BrokerIds Ids => _brokers.Ids;
+
+    internal IReadOnlyList<TestBroker> Brokers => _brokers.All;
+
+    internal RequestRules Rules => _proxies!.Rules;
+
+    private GroupWaits Groups => new(_brokers, _admin, _proxies!.Positions!);
 
     /// <summary>Starts a cluster, and completes when all brokers serve requests.</summary>
     /// <param name="brokers">The number of brokers, 1 to 20. The first three are also controllers.</param>
     /// <param name="settings">Entries of server.properties, which replace the defaults for tests.</param>
-    /// <exception cref="TestClusterException">A setting is invalid, or a broker could not start.</exception>
-    public static Task<TestCluster> Start(
-        int brokers = 1, IReadOnlyDictionary<string, string>? settings = null) =>
-        Start(brokers, settings, new());
-
-    internal static async Task<TestCluster> Start(
-        int brokers, IReadOnlyDictionary<string, string>? settings, ClusterWiring wiring)
+    public static async Task<TestCluster> Start(
+        int brokers = 1, IReadOnlyDictionary<string, string>? settings = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(brokers, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(brokers, BrokersMax);
-        var cluster = new TestCluster(Directory.CreateTempSubdirectory("testbed-cluster-").FullName, wiring);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(brokers, OptionChecks.BrokersMax);
+        var options = new TestClusterOptions { Brokers = brokers };
+        return await Start(options with { Settings = settings ?? options.Settings }).ConfigureAwait(false);
+    }
+
+    /// <summary>Starts a cluster, and completes when it has its topics and users.</summary>
+    public static Task<TestCluster> Start(TestClusterOptions options) => Start(options, new ClusterWiring());
+
+    internal static async Task<TestCluster> Start(TestClusterOptions options, ClusterWiring wiring)
+    {
+        if (OptionChecks.ProblemOf(options) is { } problem)
+        {
+            throw new TestClusterException($"The cluster cannot start: {problem}");
+        }
+        var cluster = new TestCluster(options);
         try
         {
-            await cluster.StartBrokers(brokers, settings).ConfigureAwait(false);
+            await cluster.Begin(wiring).ConfigureAwait(false);
             return cluster;
         }
         catch
@@ -83,58 +115,121 @@ public sealed class TestCluster : IAsyncDisposable
     /// <param name="name">The topic's name.</param>
     /// <param name="partitions">The number of partitions.</param>
     /// <param name="configs">Topic settings such as cleanup.policy.</param>
-    /// <exception cref="TestClusterException">The brokers refused the topic or did not respond.</exception>
-    public async Task CreateTopic(
-        string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null)
-    {
-        await Admin().CreateTopic(name, partitions, configs).ConfigureAwait(false);
-        await MetadataWaits.ForTopic(_brokers, name).ConfigureAwait(false);
-    }
+    public Task CreateTopic(
+        string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null) =>
+        Topics.Create(name, partitions, configs, IfExists.Refuse);
 
     /// <summary>
     /// Returns the id of the broker that leads a partition. If that broker is down or paused, waits for its
     /// successor.
     /// </summary>
-    /// <exception cref="TestClusterException">The partition does not exist or has no leader.</exception>
-    public async Task<int> LeaderOf(string topic, int partition = 0)
+    public Task<int> LeaderOf(string topic, int partition = 0) => Topics.LeaderOf(new(topic, partition));
+
+    /// <summary>Gives a partition another leader, and returns its id when all brokers know it.</summary>
+    /// <param name="topic">The topic.</param>
+    /// <param name="partition">The partition.</param>
+    /// <param name="broker">The new leader. By default, any other broker that is up.</param>
+    public async Task<int> MoveLeader(string topic, int partition = 0, int? broker = null)
     {
-        var waited = Stopwatch.StartNew();
-        while (await Admin().LeaderOf(topic, partition).ConfigureAwait(false) is var leader
-            && waited.Elapsed < FailoverMax)
-        {
-            if (Find(leader).IsServing)
-            {
-                return leader;
-            }
-            await Task.Delay(FailoverPoll).ConfigureAwait(false);
-        }
-        throw new TestClusterException(
-            $"The leader of {topic}-{partition} is down or paused. Only a majority of the controllers can "
-                + "elect another, and the first three brokers are the controllers.");
+        var leader = await Topics.MoveLeader(new(topic, partition), broker).ConfigureAwait(false);
+        _journal.AddFault($"broker {leader} became the leader of {topic}-{partition}");
+        return leader;
     }
 
+    /// <summary>Writes records with these values and no keys, and completes when all are stored.</summary>
+    public Task Produce(string topic, params IEnumerable<string> values) =>
+        Produce(topic, values.Select(static value => new NewRecord { Value = value }));
+
+    /// <summary>Writes records, and completes when all are stored. No rule applies to them.</summary>
+    public Task Produce(string topic, params IEnumerable<NewRecord> records) =>
+        new TestWriter(_brokers, _admin).Write(topic, records, withSchema: false);
+
+    /// <summary>Writes values that are given as JSON, in the latest schema of TOPIC-value.</summary>
+    public Task ProduceWithSchema(string topic, params IEnumerable<string> values) =>
+        ProduceWithSchema(topic, values.Select(static value => new NewRecord { Value = value }));
+
+    /// <summary>
+    /// Writes records whose texts are JSON, in the latest schemas of TOPIC-value and TOPIC-key. If only one
+    /// of these subjects exists, the other part stays text.
+    /// </summary>
+    public Task ProduceWithSchema(string topic, params IEnumerable<NewRecord> records) =>
+        new TestWriter(_brokers, _admin).Write(topic, records, withSchema: true);
+
+    /// <summary>Registers a schema, and returns its id.</summary>
+    /// <param name="subject">The subject, such as orders-value.</param>
+    /// <param name="schema">The schema's text.</param>
+    /// <param name="type">AVRO, JSON or PROTOBUF.</param>
+    public Task<int> RegisterSchema(string subject, string schema, string type = "AVRO") =>
+        new TestSchemas(_brokers).Register(subject, schema, type);
+
+    /// <summary>Returns the committed records that a topic has now, by partition and offset.</summary>
+    public Task<IReadOnlyList<StoredRecord>> Read(string topic) => WaitForRecords(topic, 0);
+
+    /// <summary>
+    /// Waits until a topic has at least so many records, and then does a <see cref="Read"/>.
+    /// </summary>
+    /// <param name="topic">The topic, which need not exist yet.</param>
+    /// <param name="count">The number of records.</param>
+    /// <param name="timeout">By default 30 s.</param>
+    public Task<IReadOnlyList<StoredRecord>> WaitForRecords(string topic, int count, TimeSpan? timeout = null)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(count);
+        return new TestReader(_brokers, _admin).Read(topic, count, timeout ?? UsualTimeout);
+    }
+
+    /// <summary>
+    /// Waits until a group's members have their partitions, and know where to begin. They then get each
+    /// record that is written later, also with auto.offset.reset=latest.
+    /// </summary>
+    /// <param name="group">The group.id.</param>
+    /// <param name="members">The group must have at least so many members.</param>
+    /// <param name="timeout">By default 30 s.</param>
+    public Task WaitForAssignment(string group, int members = 1, TimeSpan? timeout = null) =>
+        Groups.ForAssignment(group, members, timeout ?? UsualTimeout);
+
+    /// <summary>Waits until a group has committed all records of the topics that it reads.</summary>
+    /// <param name="group">The group.id.</param>
+    /// <param name="timeout">By default 30 s.</param>
+    public Task WaitForCatchUp(string group, TimeSpan? timeout = null) =>
+        Groups.ForCatchUp(group, timeout ?? UsualTimeout);
+
     /// <summary>Stops a broker as kill -9 would. Does nothing if the broker is down.</summary>
-    public void Kill(int broker) => Find(broker).Kill().GetAwaiter().GetResult();
+    public void Kill(int broker) => Disturb(broker, "was killed").Kill().GetAwaiter().GetResult();
 
     /// <summary>Shuts a broker down cleanly. Its partitions get other leaders first.</summary>
-    public Task Stop(int broker) => Find(broker).Stop();
+    public Task Stop(int broker) => Disturb(broker, "was stopped").Stop();
 
     /// <summary>
     /// Starts a broker again with its data and ports, and completes when it serves requests. Shuts it down
     /// first if it runs. A broker cannot serve while most controllers are down, so restart those together.
     /// </summary>
-    /// <exception cref="TestClusterException">The broker could not start.</exception>
     public async Task Restart(int broker)
     {
-        await Stop(broker).ConfigureAwait(false);
-        await Find(broker).Start(CancellationToken.None).ConfigureAwait(false);
+        var found = Disturb(broker, "was restarted");
+        await found.Stop().ConfigureAwait(false);
+        await found.Start(CancellationToken.None).ConfigureAwait(false);
     }
 
     /// <summary>Freezes a broker as SIGSTOP would. Its connections stay open and get no responses.</summary>
-    public void Pause(int broker) => Find(broker).Pause().GetAwaiter().GetResult();
+    public void Pause(int broker) => Disturb(broker, "was paused").Pause().GetAwaiter().GetResult();
 
     /// <summary>Ends a <see cref="Pause"/>.</summary>
-    public void Resume(int broker) => Find(broker).Resume();
+    public void Resume(int broker) => Disturb(broker, "was resumed").Resume();
+
+    /// <summary>Resets the connections of all clients with this client.id. They may connect again.</summary>
+    /// <returns>The number of connections that were reset.</returns>
+    public int Disconnect(string clientId)
+    {
+        var count = Brokers.Sum(broker => broker.Disconnect(clientId));
+        _journal.AddFault($"the client {clientId} lost {count} of its connections");
+        return count;
+    }
+
+    /// <summary>
+    /// Starts a rule for the requests of one API. Of several matching rules, the oldest applies. Rules apply
+    /// to clients only, and not to requests between brokers.
+    /// </summary>
+    public RequestRule On(ApiKey api) => Rules.Add(new RequestRule(api, Ids));
 
     /// <summary>
     /// Ends all rules, and resumes or restarts all brokers. Completes when all replicas are in sync again.
@@ -143,134 +238,130 @@ public sealed class TestCluster : IAsyncDisposable
     /// <exception cref="TestClusterException">
     /// A broker cannot recover, or had stopped by itself. In the second case, the cluster is healed.
     /// </exception>
-    public async Task Heal()
+    public Task Heal()
     {
-        ObjectDisposedException.ThrowIf(_isDisposed, this);
         Rules.Clear();
-        _brokers.ForEach(static broker => broker.Resume());
-        var failed = _brokers.FindAll(static broker => broker.Failure is not null);
-        await Task.WhenAll(failed.Select(static broker => broker.Kill())).ConfigureAwait(false);
-        await StartTogether(_brokers.FindAll(static broker => broker.IsDown)).ConfigureAwait(false);
-        await MetadataWaits.ForReplicas(_brokers).ConfigureAwait(false);
-        ThrowIfFailed();
+        return _brokers.Heal();
     }
 
     /// <summary>
-    /// Ends all rules, and starts all brokers without topics, groups and schemas. The addresses stay. Close
-    /// the clients first, because they remember offsets and ids.
+    /// Deletes all records, and the groups that have no members. Topics and schemas stay, and offsets keep
+    /// growing, so clients can stay open. A later <see cref="CreateTopic"/> accepts an emptied topic.
     /// </summary>
-    /// <exception cref="TestClusterException">A broker could not start.</exception>
+    public async Task Clean() =>
+        Topics.AllowAgain(await new ClusterCleaner(_brokers, _admin).Clean().ConfigureAwait(false));
+
+    /// <summary>
+    /// Ends all rules, and starts all brokers without groups, schemas and later topics. The addresses stay.
+    /// Close the clients first, because they remember offsets and ids.
+    /// </summary>
     public async Task Reset()
     {
-        ObjectDisposedException.ThrowIf(_isDisposed, this);
         Rules.Clear();
-        await Task.WhenAll(_brokers.Select(static broker => broker.Kill())).ConfigureAwait(false);
-        await Task.WhenAll(_brokers.Select(static broker => Delete(broker.Directory))).ConfigureAwait(false);
-        await StartTogether(_brokers).ConfigureAwait(false);
+        await _brokers.Reset().ConfigureAwait(false);
+        await Populate().ConfigureAwait(false);
     }
 
-    /// <summary>Resets the connections of all clients with this client.id. They may connect again.</summary>
-    /// <returns>The number of connections that were reset.</returns>
-    public int Disconnect(string clientId) => _brokers.Sum(broker => broker.Proxy.Disconnect(clientId));
+    /// <summary>Starts a new report, after cleaning the cluster if the options say so.</summary>
+    public async Task BeginTest()
+    {
+        if (Options.CleanEachTest)
+        {
+            await Clean().ConfigureAwait(false);
+        }
+        _journal.Clear();
+    }
 
     /// <summary>
-    /// Starts a rule for the requests of one API. Of several matching rules, the oldest applies. Rules apply
-    /// to clients only, and not to requests between brokers.
+    /// Describes the refused requests and the faults since the start or <see cref="BeginTest"/>, and
+    /// each group's members and lag.
     /// </summary>
-    public RequestRule On(ApiKey api) => Rules.Add(new RequestRule(api, _brokers.Count));
+    public Task<string> Report() => new ClusterReport(_brokers, _admin, _proxies!).Write(Options.KeepData);
+
+    /// <summary>
+    /// Runs one of several tests that share the cluster, between <see cref="BeginTest"/> and
+    /// <see cref="Heal"/>.
+    /// </summary>
+    /// <exception cref="TestClusterException">
+    /// The test has failed. The message ends with the <see cref="Report"/>, and the inner exception is the
+    /// test's own.
+    /// </exception>
+    public async Task RunTest(Func<Task> test)
+    {
+        await BeginTest().ConfigureAwait(false);
+        try
+        {
+            await test();
+        }
+        catch (Exception error)
+        {
+            throw new TestClusterException(
+                $"{error.Message}\n\n{await Report().ConfigureAwait(false)}", error);
+        }
+        finally
+        {
+            await Heal().ConfigureAwait(false);
+        }
+    }
 
     /// <exception cref="TestClusterException">A broker has stopped by itself during the test.</exception>
     public async ValueTask DisposeAsync()
     {
-        if (_isDisposed)
+        if (_brokers.IsClosed)
         {
             return;
         }
-        _isDisposed = true;
-        await Task.WhenAll(_brokers.Select(static broker => broker.Kill())).ConfigureAwait(false);
-        _brokers.ForEach(static broker => broker.Dispose());
-        if (_registry.IsValueCreated)
+        try
         {
-            _registry.Value.Dispose();
+            await _brokers.DisposeAsync().ConfigureAwait(false);
         }
-        await Delete(DataDirectory).ConfigureAwait(false);
-        ThrowIfFailed();
-    }
-
-    /// <summary>Reports each failure once, so that it fails only the test in which it happened.</summary>
-    private void ThrowIfFailed()
-    {
-        var failed = _brokers.FindAll(static broker => broker.Failure is not null);
-        if (failed.Count > 0)
+        finally
         {
-            var lines = failed.ConvertAll(static it => $"Broker {it.Id} stopped by itself: {it.Failure}");
-            failed.ForEach(static broker => broker.ForgetFailure());
-            throw new TestClusterException(string.Join('\n', lines));
+            Array.FindAll([_registry, _containerRegistry], static it => it.IsValueCreated)
+                .ToList().ForEach(static it => it.Value.Dispose());
         }
     }
 
-    private async Task StartBrokers(int count, IReadOnlyDictionary<string, string>? settings)
+    private async Task Begin(ClusterWiring wiring)
     {
-        for (var id = 1; id <= count; id++)
+        var rules = new RequestRules { Tap = wiring.Tap };
+        _access = new TestAccess(Options, DataDirectory);
+        _proxies = new ProxyOptions(rules)
         {
-            _brokers.Add(new TestBroker(id, Path.Combine(DataDirectory, $"{id}"), Rules, _wiring));
+            Certificate = _access.Certificate,
+            HasSasl = Options.Sasl is not null,
+            SyncTopicCreation = Options.SyncTopicCreation,
+            Journal = wiring.IsObserved ? _journal : null,
+            Positions = wiring.IsObserved ? new ConsumerPositions(rules) : null,
+        };
+        await _brokers.Start(new TestSettings(Options, _access), _proxies, wiring).ConfigureAwait(false);
+        if (Options.RegistryPort != 0)
+        {
+            PortOf(_registry);    // a service with a fixed address never asks for it
         }
-        var controllers = _brokers.Take(ControllersMax).ToList();
-        _brokers.ForEach(broker => broker.Configure(TestSettings.Of(broker, controllers, count, settings)));
-        await StartTogether(_brokers).ConfigureAwait(false);
+        await Populate().ConfigureAwait(false);
     }
 
-    private static async Task StartTogether(List<TestBroker> brokers)
+    private Task Populate()
     {
-        // The other brokers would wait in vain for a controller that has failed to start.
-        using var failed = new CancellationTokenSource();
-        await Task.WhenAll(brokers.Select(async broker =>
-        {
-            try
-            {
-                await broker.Start(failed.Token).ConfigureAwait(false);
-            }
-            catch (TestClusterException)
-            {
-                await failed.CancelAsync().ConfigureAwait(false);
-                throw;
-            }
-        })).ConfigureAwait(false);
+        var topics = Options.Topics.Distinct().Select(static text => OptionChecks.TopicOf(text)!.Value);
+        return Task.WhenAll(
+        [
+            ScramLogins.Add(_brokers, _admin, Access.Users),
+            .. topics.Select(topic => CreateTopic(topic.Name, topic.Partitions ?? Topics.UsualPartitions)),
+        ]);
     }
 
-    /// <summary>On Windows a virus scanner can hold a file for a moment, so the deletion retries.</summary>
-    private static async Task Delete(string folder)
+    private int PortOf(Lazy<RegistryProxy> registry)
     {
-        for (var pauseMs = 10; Directory.Exists(folder); pauseMs *= 2)
-        {
-            try
-            {
-                Directory.Delete(folder, recursive: true);
-                return;
-            }
-            catch (Exception error) when (
-                error is IOException or UnauthorizedAccessException && pauseMs <= DeletePauseMsMax)
-            {
-                await Task.Delay(pauseMs).ConfigureAwait(false);
-            }
-        }
+        _brokers.ThrowIfClosed();
+        return registry.Value.Port;
     }
 
-    private TestBroker Find(int id)
+    private TestBroker Disturb(int id, string words)
     {
-        ObjectDisposedException.ThrowIf(_isDisposed, this);
-        return _brokers.Find(broker => broker.Id == id) ?? throw new ArgumentOutOfRangeException(
-            nameof(id), id, $"The brokers of this cluster have the ids 1 to {_brokers.Count}.");
-    }
-
-    private TestAdmin Admin()
-    {
-        ObjectDisposedException.ThrowIf(_isDisposed, this);
-        return _brokers.FindAll(static broker => broker.IsServing) is [_, ..] serving
-            ? new TestAdmin(serving.ConvertAll(static broker => broker.ClientPort))
-            : throw new TestClusterException("All brokers are down or paused.");
+        var broker = _brokers.Find(id);
+        _journal.AddFault($"broker {id} {words}");
+        return broker;
     }
 }
-
-/// <summary>Thrown if a <see cref="TestCluster"/> cannot do what the test asked for.</summary>
-public sealed class TestClusterException(string message) : Exception(message);

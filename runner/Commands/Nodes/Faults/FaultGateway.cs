@@ -52,10 +52,11 @@ internal sealed class FaultGateway : IDisposable
         }
         try
         {
+            var options = new ProxyOptions(_rules);
             open.ForEach(
-                it => _gates.Add((it.Index, Bind(it.Item.Address), new BrokerProxy(broker: 1, _rules))));
-            var routes =
-                new FaultRoutes(_rules, id => _gates.Sum(it => it.Proxy.Disconnect(id)), brokerCount: 1);
+                it => _gates.Add((it.Index, Bind(it.Item.Address), new BrokerProxy(broker: 1, options))));
+            var routes = new FaultRoutes(
+                _rules, id => _gates.Sum(it => it.Proxy.Disconnect(id)), new BrokerIds(First: 1, Count: 1));
             _routes = new SmallWebServer(
                 new IPEndPoint(EndOf(_gates[0].Listener).Address, port),
                 http => JsonRoute.Respond(http, Serve, FaultRoutes.Usage));

@@ -13,16 +13,17 @@ namespace Testbed.Runner.Commands;
 /// <summary>Offers the rules of a <see cref="TestCluster"/> over HTTP; see docs/testing/brokers.md.</summary>
 /// <param name="rules">The rules that the proxies apply.</param>
 /// <param name="disconnect">Closes the connections of a client id, and returns their number.</param>
-/// <param name="brokerCount">The number of proxies.</param>
-internal sealed class FaultRoutes(RequestRules rules, Func<string, int> disconnect, int brokerCount)
+/// <param name="brokers">The ids by which rules name the proxies.</param>
+internal sealed class FaultRoutes(RequestRules rules, Func<string, int> disconnect, BrokerIds brokers)
 {
     public const string Usage = "POST, GET or DELETE /faults, GET or DELETE /faults/ID, POST /faults/ID/end, "
         + "or POST /disconnect";
 
-    private static readonly string[] Effects = ["answer", "delayMs", "loseRequest", "loseResponse"];
+    private static readonly string[] Effects =
+        ["answer", "delayMs", "loseRequest", "loseResponse", "countOnly"];
 
     private static readonly string[] Members =
-        ["api", "topic", "clientId", "broker", "after", "times", .. Effects];
+        ["api", "topic", "partition", "clientId", "broker", "after", "times", .. Effects];
 
     private readonly SortedDictionary<int, (JsonObject Given, RequestRule Rule)> _known = [];
     private int _lastId;
@@ -59,11 +60,16 @@ internal sealed class FaultRoutes(RequestRules rules, Func<string, int> disconne
 
     private RequestRule RuleOf(RouteBody given)
     {
-        var rule = new RequestRule(
-            given.Named<ApiKey>("api", "an API of Kafka, such as Produce"), brokerCount);
-        rule = given.Text("topic") is { } topic ? rule.ForTopic(topic) : rule;
+        var rule = new RequestRule(given.Named<ApiKey>("api", "an API of Kafka, such as Produce"), brokers);
+        rule = (given.Text("topic"), given.Count("partition")) switch
+        {
+            ({ } topic, { } partition) => rule.ForPartition(topic, partition),
+            ({ } topic, null) => rule.ForTopic(topic),
+            (null, null) => rule,
+            _ => throw new JsonException("give the partition's topic too"),
+        };
         rule = given.Text("clientId") is { } client ? rule.FromClient(client) : rule;
-        rule = given.Count("broker") is { } id ? rule.AtBroker(JsonRoute.Broker($"{id}", brokerCount)) : rule;
+        rule = given.Count("broker") is { } id ? rule.AtBroker(JsonRoute.Broker($"{id}", brokers)) : rule;
         var times = given.Count("times") ?? int.MaxValue;
         rule.After(given.Count("after") ?? 0)
             .Times(times > 0 ? times : throw new JsonException("times must be 1 or more"));
@@ -73,9 +79,13 @@ internal sealed class FaultRoutes(RequestRules rules, Func<string, int> disconne
         {
             throw new JsonException("give only one of answer, loseRequest and loseResponse");
         }
+        rule = given.IsOn("countOnly") ? rule.CountOnly() : rule;
         if (!endings.Contains(true) && delayMs is null)
         {
-            throw new JsonException($"the rule has no effect; give one of {string.Join(", ", Effects)}");
+            return given.IsOn("countOnly")
+                ? rule
+                : throw new JsonException(
+                    $"the rule has no effect; give one of {string.Join(", ", Effects)}");
         }
         rule.Delay(TimeSpan.FromMilliseconds(delayMs ?? 0));
         rule = error is null
@@ -123,5 +133,5 @@ internal sealed class FaultRoutes(RequestRules rules, Func<string, int> disconne
     }
 
     private JsonObject Disconnect(RouteBody given) =>
-        new() { ["count"] = disconnect(given.Text("clientId") ?? throw new JsonException("give clientId")) };
+        new() { ["count"] = disconnect(given.RequiredText("clientId")) };
 }

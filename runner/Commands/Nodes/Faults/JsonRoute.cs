@@ -1,6 +1,6 @@
 using System;
 using System.Globalization;
-using System.Linq;
+using System.IO;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Threading.Tasks;
@@ -12,8 +12,6 @@ namespace Testbed.Runner.Commands;
 /// <summary>An HTTP request that controls the brokers of a test.</summary>
 internal sealed record JsonRoute(string Method, string[] Path, string Text)
 {
-    private const int BodyBytesMax = 64 * 1024;
-
     public static JsonSerializerOptions Plain { get; } = new() { Encoder = JsonStyle.Writing.Encoder };
 
     /// <param name="context">The request and its response.</param>
@@ -22,45 +20,47 @@ internal sealed record JsonRoute(string Method, string[] Path, string Text)
     public static async Task Respond(
         HttpContext context, Func<JsonRoute, Task<JsonReply?>> serve, string usage)
     {
-        var (request, bytes) = (context.Request, new byte[BodyBytesMax]);
-        var length = await request.Body.ReadAtLeastAsync(
-            bytes, bytes.Length, throwOnEndOfStream: false, context.RequestAborted);
-        var text = TextFile.Decode(bytes.AsSpan(0, length)) ?? "";
-        var route = new JsonRoute(request.Method, $"{request.Path}".Trim('/').Split('/'), text);
+        var request = context.Request;
+        var path = $"{request.Path.Value}".Trim('/').Split('/');
         var reply = request.Headers.Origin.Count > 0
             ? JsonReply.Error(StatusCodes.Status403Forbidden, "a web page cannot add faults")
-            : await route.Try(serve) ?? JsonReply.Error(StatusCodes.Status404NotFound, $"use {usage}");
+            : await Try(async () => await serve(new(request.Method, path, await ReadBody(request))))
+                ?? JsonReply.Error(StatusCodes.Status404NotFound, $"use {usage}");
         context.Response.StatusCode = reply.Status;
         context.Response.Headers.Location = reply.Location;
         context.Response.ContentType = "application/json";
         await context.Response.WriteAsync($"{reply.Body.ToJsonString(Plain)}\n", context.RequestAborted);
     }
 
-    public static int Broker(string text, int count) =>
-        int.TryParse(text, CultureInfo.InvariantCulture, out var id) && id >= 1 && id <= count
+    public static int Broker(string text, BrokerIds brokers) =>
+        int.TryParse(text, CultureInfo.InvariantCulture, out var id) && brokers.Contains(id)
             ? id
-            : throw new JsonException($"there is no broker '{text}'; the brokers have the ids 1 to {count}");
+            : throw new JsonException($"there is no broker '{text}'; the brokers have {brokers}");
 
     /// <exception cref="JsonException">The body is no object, or has another member.</exception>
-    public RouteBody Body(params string[] members)
+    public RouteBody Body(params string[] members) => RouteBody.Of(JsonNode.Parse(Text), "the body", members);
+
+    private static async Task<string> ReadBody(HttpRequest request)
     {
-        var given =
-            JsonNode.Parse(Text) as JsonObject ?? throw new JsonException("the body must be a JSON object");
-        return given.Select(static it => it.Key).Except(members).FirstOrDefault() is { } unknown
-            ? throw new JsonException($"there is no member '{unknown}'; use {string.Join(", ", members)}")
-            : new RouteBody(given);
+        using var bytes = new MemoryStream();
+        await request.Body.CopyToAsync(bytes, request.HttpContext.RequestAborted);
+        return TextFile.Decode(bytes.ToArray()) ?? "";
     }
 
-    private async Task<JsonReply?> Try(Func<JsonRoute, Task<JsonReply?>> serve)
+    private static async Task<JsonReply?> Try(Func<Task<JsonReply?>> serve)
     {
         try
         {
-            return await serve(this);
+            return await serve();
         }
         catch (Exception error) when (error is JsonException or TestClusterException or ArgumentException)
         {
             var words = error.Message.Replace(nameof(RequestRule.FromClient), "clientId");
             return JsonReply.Error(StatusCodes.Status400BadRequest, words);
+        }
+        catch (BadHttpRequestException error)
+        {
+            return JsonReply.Error(error.StatusCode, error.Message);
         }
         catch (Exception error)
         {

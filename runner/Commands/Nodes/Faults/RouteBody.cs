@@ -9,6 +9,17 @@ namespace Testbed.Runner.Commands;
 /// <summary>The JSON object of a request. A member of the wrong type throws a JsonException.</summary>
 internal sealed record RouteBody(JsonObject Members)
 {
+    /// <exception cref="JsonException">The node is no object, or has another member.</exception>
+    public static RouteBody Of(JsonNode? node, string subject, string[] members)
+    {
+        var given = node as JsonObject ?? throw new JsonException($"{subject} must be a JSON object");
+        return given.Select(static it => it.Key).Except(members).FirstOrDefault() is { } unknown
+            ? throw new JsonException($"there is no member '{unknown}'; use {string.Join(", ", members)}")
+            : new RouteBody(given);
+    }
+
+    public string RequiredText(string name) => Text(name) ?? throw new JsonException($"give {name}");
+
     public string? Text(string name) => Members[name] switch
     {
         null => null,

@@ -7,7 +7,6 @@ using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.AspNetCore.Http;
-using Testbed.Node.Controller;
 using Testbed.Testing;
 
 namespace Testbed.Runner.Commands;
@@ -15,39 +14,43 @@ namespace Testbed.Runner.Commands;
 /// <summary>
 /// Offers the operations of a <see cref="TestCluster"/> over HTTP; see docs/testing/brokers.md.
 /// </summary>
-internal sealed class ClusterRoutes(
-    TestCluster cluster,
-    BrokerConsoles consoles,
-    List<(string Name, int? Partitions)> firstTopics,
-    string url) : IAsyncDisposable
+internal sealed class ClusterRoutes(TestCluster cluster, BrokerConsoles consoles, string url)
+    : IAsyncDisposable
 {
-    public const string Usage = "GET /, /health, /console or /topics/NAME/PARTITION/leader, POST /topics, "
-        + "/heal, /reset or /brokers/ID/(kill|stop|restart|pause|resume), " + FaultRoutes.Usage;
+    public const string Usage = "GET /, /health or /console, GET or POST /topics/NAME/PARTITION/leader, "
+        + "POST /topics, /heal, /clean, /reset, /begin-test, /report or "
+        + $"/brokers/ID/(kill|stop|restart|pause|resume), {RecordRoutes.Usage}, {FaultRoutes.Usage}";
 
     private static readonly TimeSpan LastChangeMax = TimeSpan.FromSeconds(5);
 
-    private readonly FaultRoutes _faults = new(cluster.Rules, cluster.Disconnect, cluster.Brokers.Count);
+    private readonly FaultRoutes _faults = new(cluster.Rules, cluster.Disconnect, cluster.Ids);
+    private readonly RecordRoutes _records = new(cluster);
     private readonly SemaphoreSlim _turn = new(1);    // changes of brokers must not overlap
-
-    private int UsualPartitions => cluster.Brokers[0].Settings.Values.Int("num.partitions");
 
     public async Task<JsonReply?> Serve(JsonRoute route) => (route.Method, route.Path) switch
     {
         ("GET", [""]) => new(Describe()),
         ("GET", ["health"]) => Health(),
         ("GET", ["console"]) => await InTurn(RedirectToConsole),
-        ("GET", ["topics", var topic, var partition, "leader"]) => await LeaderOf(topic, partition),
-        ("POST", ["topics"]) => await CreateTopic(route.Body("name", "partitions", "configs", "ifNotExists")),
+        ("GET", ["topics", var topic, var partition, "leader"]) =>
+            Leader(await cluster.LeaderOf(topic, PartitionOf(partition))),
+        ("POST", ["topics", var topic, var partition, "leader"]) =>
+            await MoveLeader(topic, PartitionOf(partition), route),
+        ("POST", ["topics"]) =>
+            await CreateTopic(route.Body("name", "partitions", "configs", "ifNotExists", "ifExists")),
         ("POST", ["heal"]) => await Change(Heal),
+        ("POST", ["clean"]) => await Change(cluster.Clean),
         ("POST", ["reset"]) => await Change(Reset),
+        ("POST", ["begin-test"]) => await Change(cluster.BeginTest),
+        ("POST", ["report"]) => new(new JsonObject { ["report"] = await cluster.Report() }),
         ("POST", ["brokers", "", "stop"]) =>
             throw new JsonException("name a broker's id; to end the whole cluster, close it"),
-        ("POST", ["brokers", var ids, "kill"]) => await ChangeEach(ids, static it => it.Kill()),
-        ("POST", ["brokers", var ids, "stop"]) => await ChangeEach(ids, static it => it.Stop()),
-        ("POST", ["brokers", var ids, "pause"]) => await ChangeEach(ids, static it => it.Pause()),
-        ("POST", ["brokers", var ids, "resume"]) => await ChangeEach(ids, static it => Task.Run(it.Resume)),
+        ("POST", ["brokers", var ids, "kill"]) => await ChangeEach(ids, cluster.Kill),
+        ("POST", ["brokers", var ids, "stop"]) => await Change(() => Stop(BrokersOf(ids))),
+        ("POST", ["brokers", var ids, "pause"]) => await ChangeEach(ids, cluster.Pause),
+        ("POST", ["brokers", var ids, "resume"]) => await ChangeEach(ids, cluster.Resume),
         ("POST", ["brokers", var ids, "restart"]) => await Change(() => Restart(BrokersOf(ids))),
-        _ => _faults.Serve(route),
+        _ => await _records.Serve(route) ?? _faults.Serve(route),
     };
 
     public JsonObject Describe() => new()
@@ -60,10 +63,11 @@ internal sealed class ClusterRoutes(
         ["dataDirectory"] = cluster.DataDirectory,
         ["processId"] = Environment.ProcessId,
         ["brokers"] = new JsonArray([.. cluster.Brokers.Select(Describe)]),
+        ["clientConfig"] = ObjectOf(cluster.ClientConfig),
+        ["javaClientConfig"] = ObjectOf(cluster.Access.JavaClientConfig(cluster.BootstrapServers)),
+        ["containerBootstrapServers"] = cluster.ContainerBootstrapServers,
+        ["containerSchemaRegistryUrl"] = cluster.ContainerSchemaRegistryUrl,
     };
-
-    public Task CreateFirstTopics() => Task.WhenAll(
-        firstTopics.Distinct().Select(it => cluster.CreateTopic(it.Name, it.Partitions ?? UsualPartitions)));
 
     /// <summary>
     /// Waits for a starting broker, which would otherwise write files after their deletion.
@@ -78,8 +82,18 @@ internal sealed class ClusterRoutes(
     {
         ["id"] = broker.Id,
         ["address"] = $"{PortReservation.Host}:{broker.ClientPort}",
-        ["state"] = broker.IsServing ? "up" : broker.IsDown ? "down" : "paused",
+        ["state"] = broker.State,
     };
+
+    private static JsonObject ObjectOf(IDictionary<string, string> settings) =>
+        new(settings.Select(static it => KeyValuePair.Create(it.Key, (JsonNode?)it.Value)));
+
+    private static JsonReply Leader(int broker) => new(new JsonObject { ["broker"] = broker });
+
+    private static int PartitionOf(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var index)
+            ? index
+            : throw new JsonException($"the partition must be a whole number from 0 up, but is '{text}'");
 
     private JsonReply Health()
     {
@@ -92,7 +106,7 @@ internal sealed class ClusterRoutes(
 
     private bool HasMajority(List<TestBroker> starting)
     {
-        var controllers = cluster.Brokers.Take(TestCluster.ControllersMax).ToList();
+        var controllers = cluster.Brokers.Take(BrokerSet.ControllersMax).ToList();
         return 2 * controllers.Count(it => it.IsServing || starting.Contains(it)) > controllers.Count;
     }
 
@@ -106,29 +120,23 @@ internal sealed class ClusterRoutes(
     private TestBroker ServingBroker() => cluster.Brokers.FirstOrDefault(static it => it.IsServing)
         ?? throw new TestClusterException("All brokers are down or paused.");
 
-    private async Task<JsonReply> LeaderOf(string topic, string partition) =>
-        int.TryParse(partition, NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-            ? new(new JsonObject { ["broker"] = await cluster.LeaderOf(topic, index) })
-            : throw new JsonException(
-                $"the partition must be a whole number from 0 up, but is '{partition}'");
+    private Task<JsonReply> MoveLeader(string topic, int partition, JsonRoute route) => InTurn(async () =>
+    {
+        var wanted = route.Text is "" ? null : route.Body("broker").Count("broker");
+        int? broker = wanted is null ? null : JsonRoute.Broker($"{wanted}", cluster.Ids);
+        return Leader(await cluster.MoveLeader(topic, partition, broker));
+    });
 
     private Task<JsonReply> CreateTopic(RouteBody given) => InTurn(async () =>
     {
         var name = given.Text("name") ?? throw new JsonException("give the topic's name");
-        var (partitions, configs) = (given.Count("partitions") ?? UsualPartitions, given.Settings("configs"));
-        var image = given.IsOn("ifNotExists") ? (await MetadataWaits.StatusOf(ServingBroker()))?.Image : null;
+        var partitions = given.Count("partitions") ?? cluster.Topics.UsualPartitions;
+        var ifExists = given.Members["ifExists"] is not null
+            ? given.Named<IfExists>("ifExists", "refuse, accept, keep or replace")
+            : given.IsOn("ifNotExists") ? IfExists.Accept : IfExists.Refuse;
+        var isNew = await cluster.Topics.Create(name, partitions, given.Settings("configs"), ifExists);
         var reply = new JsonObject { ["name"] = name, ["partitions"] = partitions };
-        if (image?.Topic(name) is not { } known)
-        {
-            await cluster.CreateTopic(name, partitions, configs);
-            return new JsonReply(reply, StatusCodes.Status201Created);
-        }
-        var stored = image.Configs(new ConfigResource(ConfigResourceType.Topic, name));
-        var difference = known.Partitions.Count != partitions
-            ? $"with {known.Partitions.Count} partitions, not {partitions}"
-            : configs?.Except(stored).Select(static it => $"without {it.Key}={it.Value}").FirstOrDefault();
-        return difference is null ? new JsonReply(reply) : throw new TestClusterException(
-            $"The topic {name} exists {difference}. Use another name, or reset the cluster.");
+        return new JsonReply(reply, isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     });
 
     private Task Heal()
@@ -137,12 +145,13 @@ internal sealed class ClusterRoutes(
         return cluster.Heal();
     }
 
-    private async Task Reset()
+    private Task Reset()
     {
         _faults.EndAll();
-        await cluster.Reset();
-        await CreateFirstTopics();
+        return cluster.Reset();
     }
+
+    private Task Stop(List<TestBroker> brokers) => Task.WhenAll(brokers.Select(it => cluster.Stop(it.Id)));
 
     private Task Restart(List<TestBroker> brokers) => HasMajority(brokers)
         ? Task.WhenAll(brokers.Select(it => cluster.Restart(it.Id)))
@@ -152,12 +161,12 @@ internal sealed class ClusterRoutes(
 
     private List<TestBroker> BrokersOf(string ids) =>
     [
-        .. ids.Split(',').Select(id => JsonRoute.Broker(id, cluster.Brokers.Count)).Distinct()
-            .Select(id => cluster.Brokers[id - 1]),
+        .. ids.Split(',').Select(id => JsonRoute.Broker(id, cluster.Ids)).Distinct()
+            .Select(id => cluster.Brokers[id - cluster.Ids.First]),
     ];
 
-    private Task<JsonReply> ChangeEach(string ids, Func<TestBroker, Task> change) =>
-        Change(() => Task.WhenAll(BrokersOf(ids).Select(change)));
+    private Task<JsonReply> ChangeEach(string ids, Action<int> change) =>
+        Change(() => Task.WhenAll(BrokersOf(ids).Select(it => Task.Run(() => change(it.Id)))));
 
     private Task<JsonReply> Change(Func<Task> change) => InTurn(async () =>
     {

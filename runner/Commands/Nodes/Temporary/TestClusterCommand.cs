@@ -65,26 +65,20 @@ internal sealed class TestClusterCommand(TestClusterFlags flags, Output output, 
 
     private async Task Serve(Task until)
     {
-        var (topics, settings) = (flags.TopicsOf(parsed), flags.SettingsOf(parsed));
+        var options = flags.OptionsOf(parsed);
         await using var consoles = new BrokerConsoles(output.Error);
-        var wiring = new ClusterWiring
-        {
-            Ports = flags.PortsOf(parsed),
-            RegistryPort = parsed.GetValue(flags.RegistryPort) ?? 0,
-            Equip = consoles.Equip,
-        };
+        var wiring = new ClusterWiring { Equip = consoles.Equip };
 
         // The web server loads while the brokers elect their controller. Early requests wait for them.
         var ready =
             new TaskCompletionSource<ClusterRoutes>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var starting = Task.Run(() => TestCluster.Start(flags.BrokersOf(parsed), settings, wiring));
+        var starting = Task.Run(() => TestCluster.Start(options, wiring));
         try
         {
             using var server = new SmallWebServer(
                 new IPEndPoint(IPAddress.Loopback, parsed.GetValue(flags.ControlPort) ?? 0),
                 async http => await JsonRoute.Respond(http, (await ready.Task).Serve, ClusterRoutes.Usage));
-            await using var routes = new ClusterRoutes(await starting, consoles, topics, server.Url);
-            await routes.CreateFirstTopics();
+            await using var routes = new ClusterRoutes(await starting, consoles, server.Url);
             output.Announce(routes.Describe().ToJsonString(JsonRoute.Plain));
             ready.SetResult(routes);
             await until.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

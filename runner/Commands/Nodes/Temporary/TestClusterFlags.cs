@@ -1,6 +1,6 @@
+using System;
 using System.Collections.Generic;
 using System.CommandLine;
-using System.Globalization;
 using System.Linq;
 using System.Net;
 using Testbed.Node.Settings;
@@ -14,9 +14,16 @@ internal sealed class TestClusterFlags
     public Option<int?> Brokers { get; } = new("--brokers")
     {
         Description =
-            $"Number of brokers, 1 to {TestCluster.BrokersMax}. Three survive a killed one. Default: 1.",
+            $"Number of brokers, 1 to {OptionChecks.BrokersMax}. Three survive a killed one. Default: 1.",
         HelpName = "n",
-        CustomParser = NumberFlag.Between(1, TestCluster.BrokersMax),
+        CustomParser = NumberFlag.Between(1, OptionChecks.BrokersMax),
+    };
+
+    public Option<int?> FirstBrokerId { get; } = new("--first-broker-id")
+    {
+        Description = "The id of the first broker. The others have the following ids. Default: 1.",
+        HelpName = "id",
+        CustomParser = NumberFlag.Between(0, int.MaxValue),
     };
 
     public Option<string[]> Topics { get; } = new("--topic")
@@ -33,7 +40,7 @@ internal sealed class TestClusterFlags
 
     public Option<int[]> Ports { get; } = new("--port")
     {
-        Description = "The port of broker 1. Repeat it for the other brokers. Default: free ports.",
+        Description = "The port of the first broker. Repeat it for the others. Default: free ports.",
         HelpName = "port",
     };
 
@@ -42,57 +49,120 @@ internal sealed class TestClusterFlags
     public Option<int?> ControlPort { get; } =
         PortOf("--control-port", "the routes that control the cluster");
 
+    public Option<string?> Sasl { get; } = new("--sasl")
+    {
+        Description = "Clients must log in. The brokers accept PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512, and "
+            + "the printed clientConfig uses this one.",
+        HelpName = "mechanism",
+    };
+
+    public Option<string[]> Users { get; } = new("--user")
+    {
+        Description = "A user for --sasl. May be repeated. Default: test, with a generated password.",
+        HelpName = "name=password",
+    };
+
+    public Option<bool> Tls { get; } = new("--tls")
+    {
+        Description = "Clients must use TLS. The printed clientConfig names the generated CA file.",
+    };
+
+    public Option<string?> ContainerHost { get; } = new("--container-host")
+    {
+        Description = "The name under which containers reach this machine, such as host.docker.internal. "
+            + "Opens second ports of the brokers and the registry on all of the machine's networks.",
+        HelpName = "host",
+    };
+
+    public Option<bool> SyncTopicCreation { get; } = new("--sync-topic-creation")
+    {
+        Description = "A Metadata request that creates a topic waits for it, so that KafkaJS can subscribe "
+            + "to a topic that does not exist yet.",
+    };
+
+    public Option<bool> CleanEachTest { get; } = new("--clean-each-test")
+    {
+        Description = "POST /begin-test deletes all records, and the groups without members.",
+    };
+
+    public Option<bool> KeepData { get; } = new("--keep-data")
+    {
+        Description = "POST /report copies the brokers' files to a folder that stays.",
+    };
+
     public Option<bool> IsWhileInput { get; } = new("--while-input")
     {
         Description = "For fixtures: also ends when standard input closes, and leaves Ctrl-C to the parent.",
     };
 
-    public Option[] All => [Brokers, Topics, Overrides, Ports, RegistryPort, ControlPort, IsWhileInput];
+    public Option[] All =>
+    [
+        Brokers, FirstBrokerId, Topics, Overrides, Ports, RegistryPort, ControlPort, Sasl, Users, Tls,
+        ContainerHost, SyncTopicCreation, CleanEachTest, KeepData, IsWhileInput,
+    ];
 
-    public int BrokersOf(ParseResult parsed) => parsed.GetValue(Brokers) ?? 1;
+    /// <exception cref="CommandException">The flags have a mistake.</exception>
+    public TestClusterOptions OptionsOf(ParseResult parsed)
+    {
+        var options = new TestClusterOptions
+        {
+            Brokers = parsed.GetValue(Brokers) ?? 1,
+            FirstBrokerId = parsed.GetValue(FirstBrokerId) ?? 1,
+            Topics = parsed.GetValue(Topics)!,
+            Settings = SettingsOf(parsed.GetValue(Overrides)!),
+            Ports = parsed.GetValue(Ports)!,
+            RegistryPort = parsed.GetValue(RegistryPort) ?? 0,
+            Sasl = parsed.GetValue(Sasl) is { } name ? MechanismOf(name) : null,
+            Users = UsersOf(parsed.GetValue(Users)!),
+            Tls = parsed.GetValue(Tls),
+            ContainerHost = parsed.GetValue(ContainerHost),
+            SyncTopicCreation = parsed.GetValue(SyncTopicCreation),
+            CleanEachTest = parsed.GetValue(CleanEachTest),
+            KeepData = parsed.GetValue(KeepData),
+        };
+        if (parsed.GetValue(ControlPort) is > 0 and { } port
+            && options.Ports.Append(options.RegistryPort).Contains(port))
+        {
+            throw Mistake($"the port {port} is given twice.");
+        }
+        return OptionChecks.ProblemOf(options) is { } problem ? throw Mistake(problem) : options;
+    }
 
-    public List<(string Name, int? Partitions)> TopicsOf(ParseResult parsed) =>
-        [.. parsed.GetValue(Topics)!.Select(Topic)];
-
-    public Dictionary<string, string> SettingsOf(ParseResult parsed)
+    private static Dictionary<string, string> SettingsOf(string[] overrides)
     {
         var settings = new Dictionary<string, string> { [BrokerSettingTable.LoggingLevel] = "ERROR" };
-        foreach (var (name, value) in parsed.GetValue(Overrides)!.Select(PropertyFlag.Split))
+        foreach (var (name, value) in overrides.Select(PropertyFlag.Split))
         {
             settings[name] = ProblemOf(name) is { } problem ? throw Mistake($"{name}: {problem}.") : value;
         }
         return settings;
     }
 
-    /// <summary>Returns the brokers' ports, after it has checked all given ports.</summary>
-    public int[] PortsOf(ParseResult parsed)
+    private static string? ProblemOf(string setting) =>
+        setting.Split('.', '_')[0] == "KAFKA"
+            ? "use the name of server.properties, such as auto.create.topics.enable"
+            : setting == BrokerSettingTable.HttpListener ? "the console is at consoleUrl" : null;
+
+    private static LoginMechanism MechanismOf(string name)
     {
-        var ports = parsed.GetValue(Ports)!;
-        if (ports.Length > BrokersOf(parsed) || ports.Any(static it => it is < 0 or > IPEndPoint.MaxPort))
-        {
-            throw Mistake($"--port takes a number up to {IPEndPoint.MaxPort}, at most once for each broker.");
-        }
-        int?[] all = [.. ports, parsed.GetValue(RegistryPort), parsed.GetValue(ControlPort)];
-        return all.FirstOrDefault(port => port > 0 && all.Count(it => it == port) > 1) is { } twice
-            ? throw Mistake($"the port {twice} is given twice.")
-            : ports;
+        var all = Enum.GetValues<LoginMechanism>().ToDictionary(TestAccess.NameOf);
+        return all.TryGetValue(name.ToUpperInvariant(), out var mechanism)
+            ? mechanism
+            : throw Mistake($"the SASL mechanism must be {string.Join(" or ", all.Keys)}, but is '{name}'.");
     }
 
-    private static string? ProblemOf(string setting) => setting.Split('.', '_')[0] switch
+    private static Dictionary<string, string> UsersOf(string[] given)
     {
-        "KAFKA" => "use the name of server.properties, such as auto.create.topics.enable",
-        "sasl" or "ssl" or "listener" =>
-            "a test cluster has plaintext listeners without logins; for TLS or SASL, use testbed start",
-        _ => setting == BrokerSettingTable.HttpListener ? "the console is at consoleUrl" : null,
-    };
-
-    private static (string Name, int? Partitions) Topic(string text) => text.Split(':') switch
-    {
-        [var name] => (name, null),
-        [var name, var number] when int.TryParse(number, CultureInfo.InvariantCulture, out var count)
-            && count > 0 => (name, count),
-        _ => throw Mistake($"the topic '{text}' must be NAME or NAME:PARTITIONS, such as orders:3."),
-    };
+        var users = new Dictionary<string, string>();
+        foreach (var user in given)
+        {
+            if (user.Split('=', 2) is not [var name, var password] || !users.TryAdd(name, password))
+            {
+                throw Mistake("give each user once, as NAME=PASSWORD.");
+            }
+        }
+        return users;
+    }
 
     private static CommandException Mistake(string words) => new(words, ExitCode.Usage);
 

@@ -27,7 +27,7 @@ internal sealed class PrivateCluster(TestCluster brokers, CancellationToken stop
     /// <summary>
     /// The address of broker 1, so that the service gets the same form with one broker or three.
     /// </summary>
-    public NetworkAddress Bootstrap => new(Host, brokers.FirstPort);
+    public NetworkAddress Bootstrap => new(Host, brokers.Brokers[0].ClientPort);
 
     public ClusterTarget Target => new(
         [Bootstrap],
@@ -63,9 +63,15 @@ internal sealed class PrivateCluster(TestCluster brokers, CancellationToken stop
         RequireFree("--registry-port", options.RegistryPort);
         try
         {
-            var wiring =
-                new ClusterWiring { Ports = [options.Port], RegistryPort = options.RegistryPort, Tap = tap };
-            var cluster = new PrivateCluster(await TestCluster.Start(brokerCount, settings, wiring), stop);
+            var wanted = new TestClusterOptions
+            {
+                Brokers = brokerCount,
+                Settings = settings,
+                Ports = [options.Port],
+                RegistryPort = options.RegistryPort,
+            };
+            var wiring = new ClusterWiring { Tap = tap, IsObserved = false };
+            var cluster = new PrivateCluster(await TestCluster.Start(wanted, wiring), stop);
             cluster._session = new ClientSession(cluster.Target);
             return cluster;
         }
@@ -206,28 +212,10 @@ internal sealed class PrivateCluster(TestCluster brokers, CancellationToken stop
 
     private async EngineTask<List<ConsumedRecord>> ReadNew(ClusterClient cluster, TopicPartition partition)
     {
-        const IsolationLevel Committed = IsolationLevel.ReadCommitted;
-        var (admin, records) = (new Admin(cluster), new List<ConsumedRecord>());
-        var start = await admin.ListOffset(partition, OffsetFinder.Earliest, Committed, TimeoutMs);
-        var end = await admin.ListOffset(partition, OffsetFinder.Latest, Committed, TimeoutMs);
-        var error = start.Error == ErrorCode.None ? end.Error : start.Error;
-        var from = Offset.Max(start.Offset, _readEnds.GetValueOrDefault(partition));
-        if (error == ErrorCode.None && from < end.Offset)
-        {
-            var consumer = new PartitionConsumer(cluster, new() { Isolation = Committed, FetchWaitMs = 10 });
-            var deadline = cluster.Shard.Now.PlusMs(TimeoutMs);
-            consumer.Assign(partition, from);
-            while (error == ErrorCode.None && consumer.Position(partition) < end.Offset)
-            {
-                var poll = await consumer.Poll(waitMs: 20);
-                records.AddRange(poll.Records);
-                error = cluster.Shard.Now < deadline ? poll.Error : ErrorCode.RequestTimedOut;
-            }
-            _readEnds[partition] = consumer.Position(partition);
-            consumer.Close();
-        }
-        return error == ErrorCode.None
-            ? records
-            : throw CommandException.NothingRun($"cannot read {partition}: {error.KafkaName()}");
+        var from = _readEnds.GetValueOrDefault(partition);
+        var part = await CommittedLog.Read(cluster, partition, from, TimeoutMs);
+        Require($"read {partition}", part.Error);
+        _readEnds[partition] = part.Next;
+        return part.Records;
     }
 }

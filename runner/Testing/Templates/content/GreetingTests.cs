@@ -29,11 +29,11 @@ public sealed class GreetingTests
     {
         await using var kafka = await TestCluster.Start();
         var refusals = kafka.On(ApiKey.Produce).Answer(ErrorCode.NotEnoughReplicas).Times(2);
-        var config = new ProducerConfig { BootstrapServers = kafka.BootstrapServers };
-        using var producer = new ProducerBuilder<Null, string>(config).Build();
+        using var producer = new ProducerBuilder<Null, string>(kafka.ClientConfig).Build();
 
-        var stored = await producer.ProduceAsync("names", new() { Value = "Ada" }, CancellationToken.None);
+        producer.Produce("names", new() { Value = "Ada" });
 
-        Assert.Equal((0, 2), (stored.Offset.Value, refusals.Count));
+        var stored = Assert.Single(await kafka.WaitForRecords("names", count: 1));
+        Assert.Equal(("Ada", 2), (stored.Value, refusals.Count));
     }
 }

@@ -12,17 +12,23 @@ internal sealed class PortReservation : IDisposable
 {
     public const string Host = "127.0.0.1";
 
+    private readonly IPAddress _address;
     private Socket? _socket;
 
     /// <param name="port">0 for a free port.</param>
+    /// <param name="address">By default loopback.</param>
     /// <exception cref="SocketException">Another program has the port.</exception>
-    public PortReservation(int port = 0)
+    public PortReservation(int port = 0, IPAddress? address = null)
     {
+        _address = address ?? IPAddress.Loopback;
         _socket = Bind(port);
         Port = ((IPEndPoint)_socket.LocalEndPoint!).Port;
     }
 
     public int Port { get; }
+
+    public static TestClusterException Taken(int port, SocketException cause) =>
+        new($"The port {port} cannot be bound ({cause.Message}); choose another, or none.");
 
     /// <summary>Returns a bound socket for a listener, or null if another program has the port.</summary>
     public Socket? Take()
@@ -55,12 +61,12 @@ internal sealed class PortReservation : IDisposable
         }
     }
 
-    private static Socket Bind(int port)
+    private Socket Bind(int port)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
+            socket.Bind(new IPEndPoint(_address, port));
             return socket;
         }
         catch

@@ -7,7 +7,7 @@ using System.Threading.Tasks;
 namespace Testbed.Testing;
 
 /// <summary>Accepts the clients of one broker and passes their requests on, subject to the rules.</summary>
-internal sealed class BrokerProxy(int broker, RequestRules rules)
+internal sealed class BrokerProxy(int broker, ProxyOptions options)
 {
     private readonly ConcurrentDictionary<ProxyConnection, bool> _connections = new();
     private volatile Socket? _listener;
@@ -43,7 +43,7 @@ internal sealed class BrokerProxy(int broker, RequestRules rules)
         {
             try
             {
-                _ = Serve(new ProxyConnection(await listener.AcceptAsync(), broker, rules), brokerPort);
+                _ = Serve(new ProxyConnection(await listener.AcceptAsync(), broker, options), brokerPort);
             }
             catch (Exception error) when (error is SocketException or ObjectDisposedException)
             {

@@ -1,8 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
-using System.Linq;
 using System.Threading;
+using Testbed.Foundation;
 using Testbed.Wire;
 
 namespace Testbed.Testing;
@@ -15,16 +15,18 @@ public sealed class RequestRule
 {
     private readonly Lock _lock = new();
     private readonly ApiKey _api;
-    private readonly int _brokerCount;
+    private readonly BrokerIds _brokers;
     private RuleEffect? _effect;
+    private bool _onlyCounts;
     private string? _topic;
+    private TopicPartition? _partition;
     private string? _clientId;
     private int? _broker;
     private int _skipCount;
     private int _countMax = int.MaxValue;
     private int _count;
 
-    internal RequestRule(ApiKey api, int brokerCount) => (_api, _brokerCount) = (api, brokerCount);
+    internal RequestRule(ApiKey api, BrokerIds brokers) => (_api, _brokers) = (api, brokers);
 
     /// <summary>The number of requests that the rule has been applied to.</summary>
     public int Count => Volatile.Read(ref _count);
@@ -34,14 +36,22 @@ public sealed class RequestRule
         ? Change(() => _topic = topic)
         : throw new TestClusterException($"Rules cannot match {_api} requests by topic; use FromClient.");
 
+    /// <summary>
+    /// Matches only requests that name this partition. An <see cref="Answer(int)"/> hits only that partition,
+    /// and the broker handles the request's other partitions.
+    /// </summary>
+    public RequestRule ForPartition(string topic, int partition) => RequestPartitions.AreNamedBy(_api)
+        ? Change(() => _partition = new(topic, NotNegative(partition)))
+        : throw new TestClusterException($"Rules can match only {RequestPartitions.Apis} by partition.");
+
     /// <summary>Matches only requests with this client.id.</summary>
     public RequestRule FromClient(string clientId) => Change(() => _clientId = clientId);
 
     /// <summary>Matches only requests that this broker receives.</summary>
-    public RequestRule AtBroker(int broker) => broker >= 1 && broker <= _brokerCount
+    public RequestRule AtBroker(int broker) => _brokers.Contains(broker)
         ? Change(() => _broker = broker)
         : throw new ArgumentOutOfRangeException(
-            nameof(broker), broker, $"The brokers of this cluster have the ids 1 to {_brokerCount}.");
+            nameof(broker), broker, $"The brokers of this cluster have {_brokers}.");
 
     /// <summary>Lets this many matching requests pass first.</summary>
     public RequestRule After(int count) => Change(() => _skipCount = NotNegative(count));
@@ -77,30 +87,48 @@ public sealed class RequestRule
     /// <summary>Lets the broker carry the request out, and then closes the connection.</summary>
     public RequestRule LoseResponse() => Affect(static effect => effect with { LosesResponse = true });
 
+    /// <summary>Only counts the matching requests, also those that another rule hits.</summary>
+    public RequestRule CountOnly() =>
+        Change(() => _onlyCounts = _effect is null ? true : throw CountsAndAffects());
+
     /// <summary>Ends the rule.</summary>
     public void Remove() => Times(0);
 
-    /// <summary>Counts the request if it matches. Returns the effect, or null if there is none.</summary>
-    internal RuleEffect? Apply(ApiKey api, IEnumerable<string?> topics, string? clientId, int broker)
+    /// <summary>Counts a matching request if the rule has an effect. Returns that effect, or null.</summary>
+    internal RuleEffect? Apply(SeenRequest request)
     {
         lock (_lock)
         {
-            if (_effect is null || api != _api || _count >= _countMax
-                || (_clientId ?? clientId) != clientId
-                || (_broker ?? broker) != broker
-                || (_topic is not null && !topics.Contains(_topic)))
-            {
-                return null;
-            }
-            if (_skipCount > 0)
-            {
-                _skipCount--;
-                return null;
-            }
-            _count++;
-            return _effect;
+            return _effect is not null && Take(request) ? _effect with { Partition = _partition } : null;
         }
     }
+
+    /// <summary>Counts a matching request if the rule only counts.</summary>
+    internal void Tally(SeenRequest request)
+    {
+        lock (_lock)
+        {
+            if (_onlyCounts)
+            {
+                Take(request);
+            }
+        }
+    }
+
+    internal string? DescribeIfUnused()
+    {
+        lock (_lock)
+        {
+            var subject = _partition?.ToString() ?? _topic;
+            var conditions = (subject is null ? "" : $" for {subject}")
+                + (_clientId is null ? "" : $" of the client {_clientId}")
+                + (_broker is null ? "" : $" at broker {_broker}");
+            return _count > 0 || _onlyCounts ? null : $"the rule on {_api}{conditions} has hit no request";
+        }
+    }
+
+    private static TestClusterException CountsAndAffects() =>
+        new("A rule that only counts cannot have an effect. Each other rule has a count too.");
 
     private static int NotNegative(int count)
     {
@@ -108,8 +136,27 @@ public sealed class RequestRule
         return count;
     }
 
+    private bool Take(SeenRequest request)
+    {
+        if (request.Api != _api || _count >= _countMax
+            || (_clientId ?? request.ClientId) != request.ClientId
+            || (_broker ?? request.Broker) != request.Broker
+            || (_topic is not null && !request.Topics.Contains(_topic))
+            || (_partition is { } partition && !request.Partitions.Contains(partition)))
+        {
+            return false;
+        }
+        if (_skipCount > 0)
+        {
+            _skipCount--;
+            return false;
+        }
+        _count++;
+        return true;
+    }
+
     private RequestRule Affect(Func<RuleEffect, RuleEffect> change) =>
-        Change(() => _effect = change(_effect ?? new RuleEffect()));
+        Change(() => _effect = _onlyCounts ? throw CountsAndAffects() : change(_effect ?? new RuleEffect()));
 
     private RequestRule Change(Action change)
     {
@@ -121,17 +168,6 @@ public sealed class RequestRule
     }
 }
 
-/// <summary>The effect of a rule on a request.</summary>
-internal sealed record RuleEffect
-{
-    public TimeSpan Delay { get; init; }
-
-    public ErrorCode? Error { get; init; }
-
-    /// <summary>The proxy sends this response, and the broker never sees the request.</summary>
-    public IResponse? Response { get; init; }
-
-    public bool LosesRequest { get; init; }
-
-    public bool LosesResponse { get; init; }
-}
+/// <summary>The facts of a request that a rule's conditions can name.</summary>
+internal sealed record SeenRequest(
+    ApiKey Api, string? ClientId, int Broker, List<string?> Topics, List<TopicPartition> Partitions);

@@ -1,6 +1,8 @@
 using System;
 using System.IO;
+using System.Linq;
 using System.Net;
+using System.Net.Sockets;
 using System.Threading.Tasks;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -20,16 +22,24 @@ internal sealed class RegistryProxy : IDisposable
     private static readonly RegistryResponse NoBrowser =
         new(403, """{"error_code":403,"message":"A web page cannot use the registry of a test cluster."}""");
 
-    private readonly Func<NodeHost?> _servingNode;
+    private readonly BrokerSet _brokers;
     private readonly SmallWebServer _server;
 
-    public RegistryProxy(Func<NodeHost?> servingNode, int port)
+    /// <exception cref="TestClusterException">Another program has the port.</exception>
+    public RegistryProxy(BrokerSet brokers, IPEndPoint address)
     {
-        _servingNode = servingNode;
-        _server = new SmallWebServer(new IPEndPoint(IPAddress.Loopback, port), Respond);
+        _brokers = brokers;
+        try
+        {
+            _server = new SmallWebServer(address, Respond);
+        }
+        catch (Exception error) when (error.GetBaseException() is SocketException cause)
+        {
+            throw PortReservation.Taken(address.Port, cause);
+        }
     }
 
-    public string Url => _server.Url;
+    public int Port => new Uri(_server.Url).Port;
 
     public void Dispose() => _server.Dispose();
 
@@ -42,8 +52,9 @@ internal sealed class RegistryProxy : IDisposable
         {
             Who = new Requester("User:ANONYMOUS", PortReservation.Host),
         };
+        var node = _brokers.All.Select(static it => it.ServingNode).OfType<NodeHost>().FirstOrDefault();
         var response = context.Request.Headers.Origin.Count > 0 ? NoBrowser
-            : _servingNode() is not { } node ? NoBroker
+            : node is null ? NoBroker
             : await node.CallRegistry(request, SchemaFormats.All).ConfigureAwait(false);
         context.Response.StatusCode = response.Status;
         context.Response.ContentType = RegistryResponse.ContentType;

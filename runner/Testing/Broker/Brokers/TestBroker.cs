@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -8,15 +9,14 @@ using Testbed.Node.Settings;
 
 namespace Testbed.Testing;
 
-/// <summary>One broker of a test cluster: its ports, its proxy, and its node while that runs.</summary>
-internal sealed class TestBroker(int id, string directory, RequestRules rules, ClusterWiring wiring)
-    : IDisposable
+/// <summary>One broker of a test cluster: its ports, its proxies, and its node while that runs.</summary>
+internal sealed class TestBroker(
+    int id, string directory, BrokerPorts ports, ProxyOptions proxies, ClusterWiring wiring) : IDisposable
 {
     private const int StartSecondsMax = 60;
 
-    private readonly PortReservation _client = new(wiring.Ports.ElementAtOrDefault(id - 1));
-    private readonly PortReservation _peer = new();
-    private readonly PortReservation _controller = new();
+    private readonly List<BrokerProxy> _proxies =
+        [.. ports.Clients.Select(_ => new BrokerProxy(id, proxies))];
     private NodeSettings? _settings;
     private NodeHost? _node;
     private TaskCompletionSource? _pause;
@@ -26,11 +26,13 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules, C
 
     public string Directory => directory;
 
-    public int ClientPort => _client.Port;
+    public int ClientPort => ports.Clients[0].Port;
 
-    public int PeerPort => _peer.Port;
+    public int? ContainerPort => ports.Clients.ElementAtOrDefault(1)?.Port;
 
-    public int ControllerPort => _controller.Port;
+    public int PeerPort => ports.Peer.Port;
+
+    public int ControllerPort => ports.Controller.Port;
 
     public NodeSettings Settings => _settings!;
 
@@ -40,13 +42,11 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules, C
 
     public NodeHost? ServingNode => _pause is null ? _node : null;
 
-    public BrokerProxy Proxy { get; } = new(id, rules);
+    public string State => IsServing ? "up" : IsDown ? "down" : "paused";
 
     /// <summary>The reason if the node has stopped by itself.</summary>
     public string? Failure =>
         _failure ?? (_node?.Failure is { IsCompleted: true } ended ? ended.Result : null);
-
-    private PortReservation[] Ports => [_client, _peer, _controller];
 
     public void Configure(NodeSettings settings) => _settings = settings;
 
@@ -59,20 +59,14 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules, C
         {
             Id = new ShardId(_settings!.NodeId, 0),
             IsTemporary = true,
-            TakeReserved = port => Array.Find(Ports, one => one.Port == port)?.Take(),
+            TakeReserved = port => ports.All.Find(one => one.Port == port)?.Take(),
         };
         shard = wiring.Equip(shard, _settings);
         (_node, var problem) =
             await NodeHost.StartOn(shard, _settings, static _ => null, limit.Token).ConfigureAwait(false);
         if (_node is not null)
         {
-            if (_client.Take() is not { } listener)
-            {
-                await Kill().ConfigureAwait(false);
-                throw new TestClusterException(
-                    $"Broker {id} did not start: another program has its port {ClientPort}. Try again.");
-            }
-            Proxy.Start(listener, _node.Ports[0]);
+            await StartProxies(_node).ConfigureAwait(false);
         }
         else if (!stop.IsCancellationRequested)
         {
@@ -107,7 +101,25 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules, C
         _pause = null;
     }
 
-    public void Dispose() => Array.ForEach(Ports, static port => port.Dispose());
+    /// <summary>Closes the connections of a client id, and returns their number.</summary>
+    public int Disconnect(string clientId) => _proxies.Sum(proxy => proxy.Disconnect(clientId));
+
+    public void Dispose() => ports.Dispose();
+
+    /// <summary>The node's first listeners are those for clients, in the order of the proxies.</summary>
+    private async Task StartProxies(NodeHost node)
+    {
+        foreach (var (index, port) in ports.Clients.Index())
+        {
+            if (port.Take() is not { } listener)
+            {
+                await Kill().ConfigureAwait(false);
+                throw new TestClusterException(
+                    $"Broker {id} did not start: another program has its port {port.Port}. Try again.");
+            }
+            _proxies[index].Start(listener, node.Ports[index]);
+        }
+    }
 
     private async Task End(Func<NodeHost, Task> end)
     {
@@ -120,7 +132,7 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules, C
         var ending = end(node);
         Resume();    // only now, so that a killed node handles none of the requests that have piled up
         await ending.ConfigureAwait(false);
-        Proxy.Stop();
-        Array.ForEach(Ports, static port => port.Renew());
+        _proxies.ForEach(static proxy => proxy.Stop());
+        ports.All.ForEach(static port => port.Renew());
     }
 }

@@ -1,0 +1,120 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Node.Registry;
+using Testbed.Wire;
+
+namespace Testbed.Testing;
+
+/// <summary>
+/// Deletes the data of earlier tests while clients stay open. Clients remember topic ids, offsets, sequence
+/// numbers and schema ids, so the topics and schemas stay, and each log only gets a new start.
+/// </summary>
+internal sealed class ClusterCleaner(BrokerSet brokers, TestAdmin admin)
+{
+    private const string Policy = "cleanup.policy";
+
+    /// <summary>Returns the names of the topics that it has emptied.</summary>
+    public async Task<List<string>> Clean()
+    {
+        var image = await MetadataWaits.NewestImage(brokers.Serving).ConfigureAwait(false);
+        var topics = image.Topics
+            .Where(static it => !TopicNames.IsInternal(it.Name) && it.Name != RegistryService.Topic)
+            .ToList();
+        var filled = await admin.Run(cluster => FindFilled(cluster, topics)).ConfigureAwait(false);
+
+        // Only a topic whose policy includes deletion accepts DeleteRecords.
+        var compacted = filled.Select(static it => it.Topic).Distinct()
+            .Select(name => (Name: name, Own: OwnPolicy(image, name)))
+            .Where(it => !(it.Own ?? UsualPolicy).Contains("delete"))
+            .ToList();
+        await SetPolicies(compacted.ConvertAll(static it => (it.Name, (string?)"compact,delete")))
+            .ConfigureAwait(false);
+        try
+        {
+            await admin.Do(cluster => Delete(cluster, filled)).ConfigureAwait(false);
+        }
+        finally
+        {
+            await SetPolicies(compacted).ConfigureAwait(false);
+        }
+        return topics.ConvertAll(static it => it.Name);
+    }
+
+    private string UsualPolicy => brokers.All[0].Settings.Values.Text("log.cleanup.policy") ?? "delete";
+
+    private static string? OwnPolicy(MetadataImage image, string topic) =>
+        image.Configs(new ConfigResource(ConfigResourceType.Topic, topic))
+            .FirstOrDefault(static it => it.Key == Policy).Value;
+
+    private static async EngineTask<List<TopicPartition>> FindFilled(
+        ClusterClient cluster, List<TopicImage> topics)
+    {
+        var admin = new Admin(cluster);
+        var filled = new List<TopicPartition>();
+        foreach (var topic in topics)
+        {
+            var checks = topic.Partitions.Select(it => AddIfFilled(new(topic.Name, it.Index))).ToList();
+            foreach (var check in checks)
+            {
+                await check;
+            }
+        }
+        return filled;
+
+        async EngineTask<bool> AddIfFilled(TopicPartition partition)
+        {
+            const IsolationLevel All = IsolationLevel.ReadUncommitted;
+            var start = await admin.ListOffset(partition, OffsetFinder.Earliest, All, TestAdmin.TimeoutMs);
+            TestAdmin.Require(start.Error, $"clean {partition}");
+            var end = await admin.ListOffset(partition, OffsetFinder.Latest, All, TestAdmin.TimeoutMs);
+            TestAdmin.Require(end.Error, $"clean {partition}");
+            if (start.Offset < end.Offset)
+            {
+                filled.Add(partition);
+            }
+            return true;
+        }
+    }
+
+    private static async EngineTask Delete(ClusterClient cluster, List<TopicPartition> partitions)
+    {
+        var admin = new Admin(cluster);
+        var deletions =
+            partitions.ConvertAll(it => admin.DeleteRecords(it, OffsetFinder.Latest, TestAdmin.TimeoutMs));
+        foreach (var deletion in deletions)
+        {
+            var deleted = await deletion;
+            TestAdmin.Require(deleted.Error, $"clean {deleted.Partition}");
+        }
+        var groups = TestAdmin.Require(await admin.ListGroups(TestAdmin.TimeoutMs), "list the groups");
+        foreach (var group in groups.Where(static it => it.State == "Empty"))
+        {
+            // A member may have joined meanwhile.
+            var outcome = await admin.DeleteGroup(group.Id, TestAdmin.TimeoutMs);
+            if (outcome.Error is not (ErrorCode.NonEmptyGroup or ErrorCode.GroupIdNotFound))
+            {
+                TestAdmin.Require(outcome.Error, $"delete the group {group.Id}", outcome.Message);
+            }
+        }
+    }
+
+    /// <summary>A null policy lets the brokers' default apply again.</summary>
+    private async Task SetPolicies(List<(string Topic, string? Value)> policies)
+    {
+        foreach (var (topic, value) in policies)
+        {
+            var result = await admin.Run(cluster => new Admin(cluster).AlterConfigs(
+                ConfigResourceKind.Topic, topic, [new(Policy, value)], TestAdmin.TimeoutMs))
+                .ConfigureAwait(false);
+            TestAdmin.Require(result.Value?.Error ?? result.Error, $"change {Policy} of {topic}");
+            await MetadataWaits.ForImage(
+                brokers.All,
+                image => OwnPolicy(image, topic) == value ? null : $"{topic} has its old {Policy}")
+                .ConfigureAwait(false);
+        }
+    }
+}
