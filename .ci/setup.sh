@@ -11,7 +11,8 @@ export PATH=$PATH:$PWD/artifacts/linters/bin:$PWD/artifacts/kubernetes/bin
 
 readonly attempts_max=4
 readonly clients=(kcat iproute2 python3-kafka python3-confluent-kafka python3-lz4 python3-snappy python3-zstandard)
-readonly test_runners=(junit5 python3-pytest-xdist python3-pip python3-requests xz-utils)
+readonly test_runners=(junit5 libspring-test-java libspring-context-java python3-gevent
+    python3-pytest-xdist python3-pip python3-requests xz-utils)
 
 # export_shared VARIABLE FOLDER: a build machine may keep what is too large for the repository in a folder `shared`
 # above the checkout. The tests themselves read only the variables.

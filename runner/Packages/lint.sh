@@ -2,7 +2,7 @@
 # Checks the style and the types of the sources in Python and TypeScript. Packing the jar checks those in Java.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
-readonly sources=(Python/testbed_kafka Release ../../tests/Interop/Packages/python ../../tests/Interop/reports)
+readonly sources=(Python/testbed_kafka Release ../../tests/Interop/{Packages/python,Packages/scenarios,reports})
 readonly tutorial=../../tests/Examples/Tutorials/python
 
 ruff check --no-cache --config ruff.toml "${sources[@]}" $tutorial

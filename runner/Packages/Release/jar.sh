@@ -35,9 +35,10 @@ for file in "$sources"/testbed/junit/*.java; do
     stamp "$file" "$scratch/sources/${file#"$sources/"}"
 done
 javac --release 11 -g -Xlint:all,-path -Xdoclint:all,-missing -Werror -cp "$junit" -d "$scratch/jar" \
-    "$scratch"/sources/testbed/junit/*.java
+    -sourcepath "$sources/spring" -implicit:none -proc:none "$scratch"/sources/testbed/junit/*.java
 
 stamp "$sources/pom.xml" "$scratch/jar/META-INF/maven/testbed/testbed-junit/pom.xml"
+cp "$sources/spring.factories" "$scratch/jar/META-INF"
 cat >"$scratch/jar/META-INF/MANIFEST.MF" <<END
 Manifest-Version: 1.0
 Main-Class: testbed.junit.Program

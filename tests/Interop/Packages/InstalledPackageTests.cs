@@ -7,7 +7,8 @@ using Xunit;
 namespace Testbed.Tests.Interop.Packages;
 
 /// <summary>Installs each package from its file into an empty folder, and runs tests with it.</summary>
-public sealed class InstalledPackageTests(ReleaseFiles release) : IClassFixture<ReleaseFiles>, IDisposable
+[Collection(nameof(ReleaseFiles))]
+public sealed class InstalledPackageTests(ReleaseFiles release) : IDisposable
 {
     private const int KilledCode = 137;
 
@@ -23,7 +24,7 @@ public sealed class InstalledPackageTests(ReleaseFiles release) : IClassFixture<
 
     private readonly TemporaryFolder _folder = new();
 
-    [FactWith(Need.TestRunners | Need.ConfluentPython)]
+    [FactWith(Need.TestRunners | Need.ConfluentPython | Need.KafkaPython)]
     public async Task The_wheel_serves_pytest_with_xdist()
     {
         var output = await Run("""
@@ -32,9 +33,15 @@ public sealed class InstalledPackageTests(ReleaseFiles release) : IClassFixture<
             cp "$ROOT"/tests/Interop/Packages/python/*.* .
             venv/bin/python -m pytest -n 2 -W error::ResourceWarning
             """);
+        var failed = await release.Run(_folder, "venv/bin/python -m pytest failing.py");
+        var patched = await release.Run(_folder, "venv/bin/python patched.py");
 
-        Assert.Contains(" 8 passed", output);
+        Assert.Contains(" 13 passed", output);
+        Assert.Matches("(?s)has only 0 of 1 records.*- Testbed -.*broker 3 was killed", failed.Output);
+        Assert.DoesNotContain("Traceback", patched.Errors);
+        Assert.Contains("info", patched.Errors);
         await AssertCommand("venv/bin/testbed");
+        await AssertAdvice("venv/bin/testbed");
         await AssertNothingStays("venv/bin/python -m pytest killed.py");
     }
 
@@ -46,11 +53,15 @@ public sealed class InstalledPackageTests(ReleaseFiles release) : IClassFixture<
             npm install --offline --no-audit "$RELEASE"/testbed-kafka-{[0-9],$PLATFORM}*.tgz
             ln -s "$ROOT"/tests/Interop/node/node_modules/{kafkajs,@confluentinc} node_modules
             cp "$ROOT"/tests/Interop/Packages/node/* .
+            tools=$ROOT/runner/Packages/Node/node_modules
+            "$tools/.bin/tsc" --noEmit --strict --module nodenext \
+                --typeRoots "$tools/@types" --types node *.mts
             node --test-reporter=tap orders.test.mjs
             """);
 
-        Assert.Contains("# pass 4", output);
+        Assert.Contains("# pass 7", output);
         await AssertCommand("node_modules/.bin/testbed");
+        await AssertAdvice("node_modules/.bin/testbed");
         await AssertNothingStays("node killed.mjs");
         await AssertNothingStays("node orphaned.mjs");
     }
@@ -65,7 +76,36 @@ public sealed class InstalledPackageTests(ReleaseFiles release) : IClassFixture<
 
         Assert.Contains(" 6 tests successful", output);
         await AssertCommand(WithJUnit + "java -jar \"$jar\"");
+        await AssertAdvice(WithJUnit + "java -jar \"$jar\"");
         await AssertNothingStays(WithJUnit + "$junit Killed");
+    }
+
+    [FactWith(Need.TestRunners)]
+    public async Task No_class_of_JUnit_changes_the_next_one()
+    {
+        var output = await Run(WithJUnit + """
+            CLASSPATH+=$(printf ':%s' /usr/share/java/spring3-{test,context,core,beans,aop,expression}.jar)
+            CLASSPATH+=:/usr/share/java/commons-logging.jar
+            javac -proc:none -Xlint:all,-path -Werror -d . "$sources"/LifeCycleTest.java
+            $junit LifeCycleTest
+            """);
+
+        Assert.Contains(" 5 tests successful", output);
+    }
+
+    [FactWith(Need.TestRunners)]
+    public async Task The_jar_deletes_the_programs_of_versions_that_are_not_used_any_more()
+    {
+        var output = await Run(WithJUnit + """
+            mkdir -p cache/testbed/{old,recent}-$CLASSIFIER
+            touch cache/testbed/recent-$CLASSIFIER/testbed
+            touch -d '2 days ago' cache/testbed/old-$CLASSIFIER/testbed
+            TESTBED_PROGRAM= java -jar "$jar" --version
+            ls cache/testbed
+            """);
+
+        Assert.Contains("recent-", output);
+        Assert.DoesNotContain("old-", output);
     }
 
     [FactWith(Need.TestRunners | Need.JavaTools)]
@@ -109,6 +149,17 @@ public sealed class InstalledPackageTests(ReleaseFiles release) : IClassFixture<
 
         Assert.Equal(2, run.ExitCode);
         Assert.Contains("'a few' is not a whole number", run.Errors);
+    }
+
+    /// <summary>A missing interpreter gives the same error as the missing loader of glibc.</summary>
+    private async Task AssertAdvice(string command)
+    {
+        const string Program = "echo '#!/missing' >broken; export TESTBED_PROGRAM=$PWD/broken";
+        var withoutLoader = await release.Run(_folder, $"{Program}; chmod +x broken\n{command} --version");
+        var forbidden = await release.Run(_folder, $"{Program}; chmod -x broken\n{command} --version");
+
+        Assert.Contains("It needs glibc", withoutLoader.Errors);
+        Assert.Contains("noexec", forbidden.Errors);
     }
 
     /// <summary>The runner notes its cluster's process and folder, and then kills itself.</summary>

@@ -1,9 +1,11 @@
 using System;
+using System.Collections.Generic;
 using System.Diagnostics;
 using System.IO;
 using System.Runtime.InteropServices;
 using System.Threading.Tasks;
 using Testbed.Tests.Shared;
+using Xunit;
 
 namespace Testbed.Tests.Interop.Packages;
 
@@ -22,23 +24,33 @@ public sealed class ReleaseFiles : IDisposable
     internal async Task<ProcessRun> Run(TemporaryFolder folder, string script) =>
         await Bash(folder.Path, script, await _folder.Value);
 
+    /// <summary>Returns the variables that such a script gets.</summary>
+    internal async Task<Dictionary<string, string>> EnvironmentIn(TemporaryFolder folder) =>
+        EnvironmentOf(folder.Path, await _folder.Value);
+
     public void Dispose() => _scratch.Dispose();
+
+    private static Dictionary<string, string> EnvironmentOf(string folder, string release)
+    {
+        var isArm = RuntimeInformation.OSArchitecture == Architecture.Arm64;
+        return new()
+        {
+            ["RELEASE"] = release,
+            ["ROOT"] = RepositoryFolder.Root,
+            ["PLATFORM"] = isArm ? "linux-arm64" : "linux-x64",
+            ["CLASSIFIER"] = isArm ? "linux-aarch_64" : "linux-x86_64",
+            ["XDG_CACHE_HOME"] = Path.Join(folder, "cache"),
+        };
+    }
 
     private static Task<ProcessRun> Bash(string folder, string script, string release)
     {
-        var isArm = RuntimeInformation.OSArchitecture == Architecture.Arm64;
-        return ProcessRun.Of(new ProcessStartInfo("bash", ["-euc", script])
+        var start = new ProcessStartInfo("bash", ["-euc", script]) { WorkingDirectory = folder };
+        foreach (var (name, value) in EnvironmentOf(folder, release))
         {
-            WorkingDirectory = folder,
-            Environment =
-            {
-                ["RELEASE"] = release,
-                ["ROOT"] = RepositoryFolder.Root,
-                ["PLATFORM"] = isArm ? "linux-arm64" : "linux-x64",
-                ["CLASSIFIER"] = isArm ? "linux-aarch_64" : "linux-x86_64",
-                ["XDG_CACHE_HOME"] = Path.Join(folder, "cache"),
-            },
-        });
+            start.Environment[name] = value;
+        }
+        return ProcessRun.Of(start);
     }
 
     private async Task<string> Pack()
@@ -62,3 +74,7 @@ public sealed class ReleaseFiles : IDisposable
         return _scratch.Path;
     }
 }
+
+/// <summary>Lets several test classes use one release.</summary>
+[CollectionDefinition(nameof(ReleaseFiles))]
+public sealed class ReleaseUsers : ICollectionFixture<ReleaseFiles>;

@@ -95,10 +95,26 @@ public sealed class TestClusterCommandTests : IDisposable
         await End(process);
     }
 
+    /// <summary>.ci/slim.sh runs a release where OpenSSL is missing.</summary>
+    [Fact]
+    public async Task A_cluster_without_TLS_never_loads_OpenSSL()
+    {
+        await using var process = await Start("--sasl", "SCRAM-SHA-512");
+
+        Assert.NotNull((await Post("schemas", """{"subject":"a-value","schema":"\"int\""}"""))["id"]);
+        Assert.Contains("Testbed", await _http.GetStringAsync("console"));
+
+        Assert.DoesNotContain("libssl", await File.ReadAllTextAsync($"/proc/{process.Id}/maps"));
+        await End(process);
+    }
+
     [Theory]
     [InlineData("--topic a:b", "NAME:PARTITIONS")]
     [InlineData("--topic a/b", "The topic a/b was not created")]
-    [InlineData("--override sasl.enabled.mechanisms=PLAIN", "for TLS or SASL, use testbed start")]
+    [InlineData("--override sasl.enabled.mechanisms=PLAIN", "Use the cluster's option for SASL")]
+    [InlineData("--tls --override ssl.client.auth=required", "use testbed start")]
+    [InlineData("--sasl GSSAPI", "must be PLAIN or SCRAM-SHA-256")]
+    [InlineData("--sync-topic-creation --override auto.create.topics.enable=false", "needs auto.create")]
     [InlineData("--port 1 --port 2", "at most once for each broker")]
     [InlineData("--port TAKEN", "cannot be bound")]
     [InlineData("--registry-port TAKEN", "cannot be bound")]

@@ -47,8 +47,9 @@ internal static class Clients
             new(() =>
                 OnPath("node") && Directory.Exists(Path.Combine(NodeScripts, "node_modules", "kafkajs")))),
         new(TestRunners, "source .ci/setup.sh && install_packages && install_node_client", true,
-            new(() => Imports("xdist, pip, requests") && OnPath("javac")
+            new(() => Imports("xdist, pip, requests, gevent") && OnPath("javac")
                 && File.Exists("/usr/share/java/junit-jupiter-api.jar")
+                && File.Exists("/usr/share/java/spring3-test.jar")
                 && Directory.Exists($"{RepositoryFolder.Root}/runner/Packages/Node/node_modules"))),
         new(Linters, "source .ci/setup.sh && install_linters", false,
             new(() => OnPath("ruff") && OnPath("mypy"))),

@@ -1,5 +1,16 @@
 export { Cluster } from './cluster';
-export type { ClusterOptions, Fault, FaultRule, Settings, TopicOptions } from './options';
+export type { KafkaJsConfig } from './kafkajs';
+export type { ApiName, ErrorName } from './names';
+export type {
+  ClusterOptions,
+  Fault,
+  FaultRule,
+  RequestConditions,
+  Settings,
+  TopicOptions,
+  WaitOptions,
+} from './options';
+export type { Content, NewRecord, StoredRecord } from './records';
 export { ClusterError } from './routes';
 
 /** The version of this package and of its program. */

@@ -12,6 +12,9 @@ export interface Description {
   schemaRegistryUrl: string;
   controlUrl: string;
   consoleUrl: string;
+  clientConfig: Record<string, string>;
+  containerBootstrapServers: string | null;
+  containerSchemaRegistryUrl: string | null;
 }
 
 /** Calls a route of the cluster. Tests often replace `fetch`, and the global agent may use a proxy. */

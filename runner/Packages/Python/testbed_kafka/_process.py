@@ -2,6 +2,7 @@
 
 import json
 import os
+import select
 import subprocess
 import sys
 import threading
@@ -35,9 +36,14 @@ class ClusterProcess:
         self._logging = threading.Thread(target=self._pass_log_on, name="testbed log", daemon=True)
         self._logging.start()
 
+    @property
+    def is_closed(self) -> bool:
+        """Whether `close` was called."""
+        return self._process.returncode is not None
+
     def close(self) -> None:
         """Ends the process, and waits until it has deleted its data."""
-        if self._process.returncode is not None:
+        if self.is_closed:
             return
         assert self._process.stdin is not None
         with self._process:
@@ -52,6 +58,16 @@ class ClusterProcess:
     def _pass_log_on(self) -> None:
         # A daemon thread must not hold the lock of a buffered stream when Python exits.
         assert self._process.stderr is not None
-        while chunk := os.read(self._process.stderr.fileno(), 65536):
+        descriptor = self._process.stderr.fileno()
+        while chunk := _read(descriptor):
             with suppress(OSError):
                 os.write(2, chunk)
+
+
+def _read(descriptor: int) -> bytes:
+    """Under gevent and eventlet the pipe does not block, and their select lets other code run."""
+    while True:
+        try:
+            return os.read(descriptor, 65536)
+        except BlockingIOError:
+            select.select([descriptor], [], [])

@@ -31,7 +31,14 @@ def main() -> None:
 
 def cannot_run(error: OSError) -> str:
     """Returns the message for a program that does not start."""
-    return (
-        f"{program_path()} cannot run ({error.strerror}). "
-        "Install the wheel for this platform, or set TESTBED_PROGRAM to a build that runs here."
-    )
+    path = Path(program_path())
+    if isinstance(error, FileNotFoundError) and path.is_file():  # the missing file is its loader
+        advice = "It needs glibc, which this system lacks. Use an image such as Debian, not Alpine."
+    elif isinstance(error, PermissionError) and path.is_file():
+        advice = (
+            "Its file may not be executed. If its folder is mounted with noexec, "
+            "copy it to another folder, and set TESTBED_PROGRAM to the copy."
+        )
+    else:
+        advice = "Install the wheel for this platform, or set TESTBED_PROGRAM to a build that runs here."
+    return f"{path} cannot run ({error.strerror}). {advice}"

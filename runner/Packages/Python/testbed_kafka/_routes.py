@@ -15,10 +15,10 @@ class ClusterError(Exception):
     """The cluster cannot do what the test has asked for."""
 
 
-def call(url: str, method: str, path: str, body: object = None) -> dict[str, Any]:
+def call(url: str, method: str, path: str, body: object = None, wait: float = 0) -> dict[str, Any]:
     """Returns the route's JSON object. Unlike urllib, http.client never uses a proxy."""
     try:
-        with closing(HTTPConnection(urlsplit(url).netloc, timeout=_SECONDS_MAX)) as connection:
+        with closing(HTTPConnection(urlsplit(url).netloc, timeout=_SECONDS_MAX + wait)) as connection:
             connection.request(method, path, None if body is None else json.dumps(body))
             response = connection.getresponse()
             reply: dict[str, Any] = json.load(response)

@@ -1,26 +1,56 @@
 // The manual's example for Node.js, with real clients.
 import { SchemaRegistryClient } from '@confluentinc/schemaregistry';
 import assert from 'node:assert/strict';
-import { after, afterEach, test } from 'node:test';
+import { after, test } from 'node:test';
 import { Kafka } from 'kafkajs';
 import { Cluster } from 'testbed-kafka';
 
-const cluster = await Cluster.start({ brokers: 3, topics: ['orders'] });
-afterEach(() => cluster.heal());
+const cluster = await Cluster.start({ brokers: 3, topics: ['orders'], cleanEachTest: true });
 after(() => cluster.close());
 
-test('an order survives errors and a dead leader', async (context) => {
-  const producer = new Kafka({ brokers: cluster.brokers, retry: { retries: 10 } }).producer();
-  await producer.connect();
-  context.after(() => producer.disconnect());
+test('an order survives errors and a dead leader', (context) =>
+  cluster.runTest(async () => {
+    const producer = new Kafka({ ...cluster.kafkaJsConfig, retry: { retries: 10 } }).producer();
+    await producer.connect();
+    context.after(() => producer.disconnect());
 
-  const refusals = await cluster.fault({ api: 'Produce', answer: 'NOT_ENOUGH_REPLICAS', times: 2 });
-  await producer.send({ topic: 'orders', messages: [{ value: 'a book' }] });
-  await cluster.kill(await cluster.leaderOf('orders'));
-  const [stored] = await producer.send({ topic: 'orders', messages: [{ value: 'a pen' }] });
+    const refusals = await cluster.fault({ api: 'Produce', answer: 'NOT_ENOUGH_REPLICAS', times: 2 });
+    await producer.send({ topic: 'orders', messages: [{ value: 'a book' }] });
+    await cluster.kill(await cluster.leaderOf('orders'));
+    await producer.send({ topic: 'orders', messages: [{ value: 'a pen' }] });
 
-  assert.equal(stored.baseOffset, '1');
-  assert.equal(await refusals.count(), 2);
+    const stored = await cluster.read('orders');
+    assert.deepEqual(stored.map((record) => record.value), ['a book', 'a pen']);
+    assert.equal(await refusals.count(), 2);
+  }));
+
+test('a failed test gets the report', async () => {
+  const failing = cluster.runTest(async () => {
+    await cluster.pause(2);
+    assert.equal(1, 2);
+  });
+
+  await assert.rejects(failing, (error) => /2 was paused/.test(error.message) && error.cause.actual === 1);
+});
+
+test('KafkaJS logs in, and subscribes before its topic exists', async (context) => {
+  const own = await Cluster.start({ sasl: 'SCRAM-SHA-512', tls: true, syncTopicCreation: true });
+  const consumer = new Kafka(own.kafkaJsConfig).consumer({ groupId: 'billing', maxWaitTimeInMs: 50 });
+  context.after(() => consumer.disconnect().then(() => own.close()));
+  const values = [];
+  await consumer.subscribe({ topic: 'new' });
+  await consumer.run({ eachMessage: async ({ message }) => values.push(`${message.value}`) });
+
+  await own.waitForAssignment('billing');
+  await own.produce('new', { value: { order: 1 } }, Buffer.from('b'));
+  await own.waitForCatchUp('billing');
+
+  assert.deepEqual(values, ['{"order":1}', 'b']);
+});
+
+test('a record with a misspelled member is refused', async () => {
+  await assert.rejects(cluster.produce('orders', { order: 1 }), /no member 'order'/);
+  await assert.rejects(cluster.waitForCatchUp('billing', { timeout: 5 }), /no member 'timeout'/);
 });
 
 test('a schema survives a leader that another process kills', async () => {
@@ -32,6 +62,7 @@ test('a schema survives a leader that another process kills', async () => {
   await connected.close();
 
   assert.equal((await registry.getLatestSchemaMetadata('orders-value')).id, id);
+  await cluster.heal();
 });
 
 test('mistakes have their reasons', async () => {

@@ -1,5 +1,7 @@
 """The manual's example for pytest, with a real client."""
 
+from threading import Thread
+
 from confluent_kafka import Consumer, Producer
 from confluent_kafka.schema_registry import Schema, SchemaRegistryClient
 
@@ -7,21 +9,37 @@ from testbed_kafka import Cluster
 
 
 def test_an_order_survives_errors_and_a_dead_leader(testbed: Cluster) -> None:
-    testbed.create_topic("orders")
-    config = {"bootstrap.servers": testbed.bootstrap_servers}
-    producer = Producer({**config, "enable.idempotence": True})
+    producer = Producer({**testbed.client_config, "enable.idempotence": True})
 
     with testbed.fault("Produce", answer="NOT_ENOUGH_REPLICAS", times=2) as refusals:
         producer.produce("orders", b"a book")
-        assert producer.flush(60) == 0
+        producer.flush(60)
     testbed.kill(testbed.leader_of("orders"))
     producer.produce("orders", b"a pen")
-    assert producer.flush(60) == 0
 
-    consumer = Consumer({**config, "group.id": "shop", "auto.offset.reset": "earliest"})
-    consumer.subscribe(["orders"])
-    assert [record.value() for record in consumer.consume(2, timeout=60)] == [b"a book", b"a pen"]
+    assert [record.value for record in testbed.wait_for_records("orders", 2)] == ["a book", "a pen"]
     assert refusals.count == 2
+
+
+def test_an_order_gets_its_invoice(testbed: Cluster) -> None:
+    service = Thread(target=bill_one_order, args=[testbed.client_config])
+    service.start()
+    testbed.wait_for_assignment("billing")
+
+    testbed.produce("orders", {"order": 1})
+    testbed.wait_for_catch_up("billing")
+
+    assert [record.value for record in testbed.read("invoices")] == ['{"order": 1}']
+    service.join()
+
+
+def bill_one_order(config: dict[str, str]) -> None:
+    consumer = Consumer({**config, "group.id": "billing", "enable.auto.commit": False})
+    producer = Producer(config)
+    consumer.subscribe(["orders"])
+    producer.produce("invoices", consumer.poll(60).value())
+    producer.flush(60)
+    consumer.commit(asynchronous=False)
     consumer.close()
 
 

@@ -11,4 +11,11 @@ public final class ClusterException extends RuntimeException {
     ClusterException(String message, Exception cause) {
         super(message + " (" + cause + ")", cause);
     }
+
+    /** For a report, which is not about the place where it was written. */
+    static ClusterException withoutTrace(String message) {
+        var exception = new ClusterException(message);
+        exception.setStackTrace(new StackTraceElement[0]);
+        return exception;
+    }
 }

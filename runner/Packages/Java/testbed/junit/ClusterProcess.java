@@ -11,7 +11,7 @@ import java.util.List;
 /** Owns one process of {@code testbed test-cluster}. */
 final class ClusterProcess {
     private final Process process;
-    private final String description;
+    private final Reply description;
 
     /** Starts the command, and waits for its addresses. */
     ClusterProcess(List<String> flags) {
@@ -20,12 +20,13 @@ final class ClusterProcess {
         process = Program.start(new ProcessBuilder(), arguments);
         try {
             var output = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8));
-            description = output.readLine();
-            if (description == null) {
+            var line = output.readLine();
+            if (line == null) {
                 var reason = new String(process.getErrorStream().readAllBytes(), UTF_8).strip();
                 throw new ClusterException(
                     "The cluster did not start (exit code " + exitCode() + "). " + reason);
             }
+            description = JsonReader.read(line);
         } catch (IOException error) {
             process.destroy();
             throw new ClusterException("The cluster did not start.", error);
@@ -36,8 +37,12 @@ final class ClusterProcess {
         logging.start();
     }
 
-    String address(String name) {
-        return Json.member(description, name);
+    Reply description() {
+        return description;
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
     }
 
     /** Ends the process, and waits until it has deleted its data. */

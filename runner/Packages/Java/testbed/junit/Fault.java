@@ -7,14 +7,14 @@ public final class Fault implements AutoCloseable {
     private final Routes routes;
     private final String path;
 
-    Fault(Routes routes, String id) {
+    Fault(Routes routes, long id) {
         this.routes = routes;
         this.path = "/faults/" + id;
     }
 
     /** Returns how many requests the rule has hit. Assert it, so that no test passes without them. */
     public int count() {
-        return routes.number(path, "count");
+        return (int) routes.get(path).number("count");
     }
 
     /** Ends the rule. */

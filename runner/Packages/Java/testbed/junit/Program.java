@@ -1,11 +1,13 @@
 package testbed.junit;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
@@ -17,6 +19,9 @@ final class Program {
     private static final String SYSTEM = System.getProperty("os.name");
     private static final boolean IS_WINDOWS = SYSTEM.startsWith("Windows");
     private static final String FILE = IS_WINDOWS ? "testbed.exe" : "testbed";
+
+    /** The program of another version is deleted from the cache after so long without a use. */
+    private static final Duration UNUSED_MAX = Duration.ofDays(1);
 
     private static Path unpacked;
 
@@ -37,17 +42,30 @@ final class Program {
 
     /** Starts TESTBED_PROGRAM if it is set, and otherwise the jar's own program. */
     static Process start(ProcessBuilder builder, List<String> arguments) {
+        var path = System.getenv().getOrDefault("TESTBED_PROGRAM", "");
         try {
-            var given = System.getenv().getOrDefault("TESTBED_PROGRAM", "");
-            var path = given.isEmpty() ? unpack().toString() : given;
+            path = path.isEmpty() ? unpack().toString() : path;
             builder.environment().put("TESTBED_PROGRAM", path);    // for the line that repeats a failure
             builder.command().add(path);
             builder.command().addAll(arguments);
             return builder.start();
         } catch (IOException error) {
-            throw new ClusterException(
-                "The program cannot run. Set TESTBED_PROGRAM to a build that runs here.", error);
+            throw new ClusterException("The program cannot run. " + adviceFor(path, error), error);
         }
+    }
+
+    /** For a file that exists, Linux reports a missing loader as error 2, and a noexec mount as error 13. */
+    private static String adviceFor(String path, IOException error) {
+        var exists = Files.isRegularFile(Path.of(path));
+        var words = String.valueOf(error.getMessage());
+        if (exists && words.matches(".*error[=:] ?2\\b.*")) {
+            return "It needs glibc, which this system lacks. Use an image such as Debian, not Alpine.";
+        }
+        if (exists && words.matches(".*error[=:] ?13\\b.*")) {
+            return "Its file may not be executed. If its folder is mounted with noexec, set XDG_CACHE_HOME "
+                + "to another folder.";
+        }
+        return "Set TESTBED_PROGRAM to a build that runs here.";
     }
 
     private static void end(Process program) {
@@ -59,14 +77,29 @@ final class Program {
     }
 
     private static synchronized Path unpack() throws IOException {
-        if (unpacked == null) {
+        if (unpacked == null || !Files.exists(unpacked)) {
             var program = cacheFolder().resolve(FILE);
             if (!Files.exists(program)) {
                 copyTo(program);
             }
+            program.toFile().setLastModified(System.currentTimeMillis());
+            deleteUnusedVersions(program.getParent());
             unpacked = program;
         }
         return unpacked;
+    }
+
+    /** Each version takes about 170 MB. The jar of a deleted one unpacks it again. */
+    private static void deleteUnusedVersions(Path folder) {
+        var isInCache = folder.getParent().endsWith("testbed");
+        var versions = isInCache ? folder.getParent().toFile().listFiles() : null;
+        for (var version : versions == null ? new File[0] : versions) {
+            var program = new File(version, FILE);
+            var isUnused = System.currentTimeMillis() - program.lastModified() > UNUSED_MAX.toMillis();
+            if (version.getName().endsWith("-" + platform()) && isUnused && program.delete()) {
+                version.delete();
+            }
+        }
     }
 
     /** A user in a container often has no home. Each JVM then unpacks a copy of its own. */
@@ -106,7 +139,8 @@ final class Program {
     /** Returns the jar's classifier, as Maven's and Gradle's plugins for detecting the system spell it. */
     private static String platform() {
         var system = IS_WINDOWS ? "windows" : SYSTEM.toLowerCase(Locale.ROOT).replace("mac os x", "osx");
-        var processor = System.getProperty("os.arch").replace("amd64", "x86_64").replace("aarch64", "aarch_64");
+        var processor =
+            System.getProperty("os.arch").replace("amd64", "x86_64").replace("aarch64", "aarch_64");
         return system + "-" + processor;
     }
 }

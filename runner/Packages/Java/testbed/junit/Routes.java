@@ -19,28 +19,29 @@ final class Routes {
         this.url = url;
     }
 
-    int number(String path, String member) {
-        return Integer.parseInt(Json.member(call(path, null), member));
+    Reply get(String path) {
+        return call(path, null, 0);
     }
 
-    String post(String path, Map<String, ?> body) {
-        return call(path, Json.write(body));
+    Reply post(String path, Map<String, ?> body) {
+        var waitMs = body.containsKey("timeoutMs") ? (Long) body.get("timeoutMs") : 0;
+        return call(path, Json.write(body), waitMs);
     }
 
-    private String call(String path, String body) {
+    private Reply call(String path, String body, long waitMs) {
         try {
             var address = URI.create(url + path).toURL();
             var connection = (HttpURLConnection) address.openConnection(Proxy.NO_PROXY);
-            connection.setReadTimeout(TIMEOUT_MS);
+            connection.setReadTimeout((int) Math.min(TIMEOUT_MS + waitMs, Integer.MAX_VALUE));
             if (body != null) {
                 connection.setDoOutput(true);
                 connection.getOutputStream().write(body.getBytes(UTF_8));
             }
             var isRefused = connection.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST;
             try (var response = isRefused ? connection.getErrorStream() : connection.getInputStream()) {
-                var reply = new String(response.readAllBytes(), UTF_8);
+                var reply = JsonReader.read(new String(response.readAllBytes(), UTF_8));
                 if (isRefused) {
-                    throw new ClusterException(Json.member(reply, "error"));
+                    throw new ClusterException(reply.text("error"));
                 }
                 return reply;
             }
