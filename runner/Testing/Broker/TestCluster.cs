@@ -27,6 +27,7 @@ public sealed class TestCluster : IAsyncDisposable
     private readonly Lazy<RegistryProxy> _containerRegistry;
     private TestAccess? _access;
     private ProxyOptions? _proxies;
+    private object? _runningTest;
 
     private TestCluster(TestClusterOptions options)
     {
@@ -40,7 +41,7 @@ public sealed class TestCluster : IAsyncDisposable
 
     /// <summary>The value for a client's bootstrap.servers. It stays the same after restarts.</summary>
     public string BootstrapServers =>
-        string.Join(',', Brokers.Select(static broker => $"{PortReservation.Host}:{broker.ClientPort}"));
+        string.Join(',', Brokers.Select(broker => $"{TestSettings.HostOf(Options)}:{broker.ClientPort}"));
 
     /// <summary>The value for schema.registry.url. It leads to a broker that is up and not paused.</summary>
     public string SchemaRegistryUrl => $"http://{PortReservation.Host}:{PortOf(_registry)}";
@@ -75,7 +76,7 @@ public sealed class TestCluster : IAsyncDisposable
 
     internal RequestRules Rules => _proxies!.Rules;
 
-    private GroupWaits Groups => new(_brokers, _admin, _proxies!.Positions!);
+    private GroupWaits Groups => new(_brokers, _admin, _proxies!);
 
     /// <summary>Starts a cluster, and completes when all brokers serve requests.</summary>
     /// <param name="brokers">The number of brokers, 1 to 20. The first three are also controllers.</param>
@@ -160,7 +161,7 @@ public sealed class TestCluster : IAsyncDisposable
     /// <param name="schema">The schema's text.</param>
     /// <param name="type">AVRO, JSON or PROTOBUF.</param>
     public Task<int> RegisterSchema(string subject, string schema, string type = "AVRO") =>
-        new TestSchemas(_brokers).Register(subject, schema, type);
+        new ClusterSchemas(_brokers).Register(subject, schema, type);
 
     /// <summary>Returns the committed records that a topic has now, by partition and offset.</summary>
     public Task<IReadOnlyList<StoredRecord>> Read(string topic) => WaitForRecords(topic, 0);
@@ -249,7 +250,7 @@ public sealed class TestCluster : IAsyncDisposable
     /// growing, so clients can stay open. A later <see cref="CreateTopic"/> accepts an emptied topic.
     /// </summary>
     public async Task Clean() =>
-        Topics.AllowAgain(await new ClusterCleaner(_brokers, _admin).Clean().ConfigureAwait(false));
+        _journal.Emptied = await new ClusterCleaner(_brokers, _admin, Topics).Clean().ConfigureAwait(false);
 
     /// <summary>
     /// Ends all rules, and starts all brokers without groups, schemas and later topics. The addresses stay.
@@ -265,11 +266,11 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>Starts a new report, after cleaning the cluster if the options say so.</summary>
     public async Task BeginTest()
     {
+        _journal.Clear();
         if (Options.CleanEachTest)
         {
             await Clean().ConfigureAwait(false);
         }
-        _journal.Clear();
     }
 
     /// <summary>
@@ -288,6 +289,12 @@ public sealed class TestCluster : IAsyncDisposable
     /// </exception>
     public async Task RunTest(Func<Task> test)
     {
+        // A runner begins the next test when one has timed out, although that one still runs.
+        var own = new object();
+        if (Interlocked.Exchange(ref _runningTest, own) is not null)
+        {
+            await Heal().ConfigureAwait(false);
+        }
         await BeginTest().ConfigureAwait(false);
         try
         {
@@ -300,7 +307,10 @@ public sealed class TestCluster : IAsyncDisposable
         }
         finally
         {
-            await Heal().ConfigureAwait(false);
+            if (Interlocked.CompareExchange(ref _runningTest, null, own) == own)
+            {
+                await Heal().ConfigureAwait(false);
+            }
         }
     }
 
@@ -333,6 +343,7 @@ public sealed class TestCluster : IAsyncDisposable
             SyncTopicCreation = Options.SyncTopicCreation,
             Journal = wiring.IsObserved ? _journal : null,
             Positions = wiring.IsObserved ? new ConsumerPositions(rules) : null,
+            Members = wiring.IsObserved ? new MemberTraffic() : null,
         };
         await _brokers.Start(new TestSettings(Options, _access), _proxies, wiring).ConfigureAwait(false);
         if (Options.RegistryPort != 0)

@@ -11,6 +11,7 @@ internal static class FileRules
     private static readonly string[] Extensions =
     [
         ".cs", ".csproj", ".props", ".targets", ".sln", ".md", ".txt", ".json", ".js", ".mjs", ".html",
+        ".mts", ".factories",
         ".css", ".py", ".sh", ".properties", ".gz", ".bin", ".editorconfig", ".gitattributes", ".gitignore",
         ".java", ".yaml", ".service", ".svg", ".slnf", ".png", ".avsc", ".sql", ".jsonl", ".ts", ".toml",
         ".typed", ".xml", ".ini",

@@ -59,7 +59,7 @@ public sealed class InstalledPackageTests(ReleaseFiles release) : IDisposable
             node --test-reporter=tap orders.test.mjs
             """);
 
-        Assert.Contains("# pass 7", output);
+        Assert.Contains("# pass 8", output);
         await AssertCommand("node_modules/.bin/testbed");
         await AssertAdvice("node_modules/.bin/testbed");
         await AssertNothingStays("node killed.mjs");
@@ -90,7 +90,7 @@ public sealed class InstalledPackageTests(ReleaseFiles release) : IDisposable
             $junit LifeCycleTest
             """);
 
-        Assert.Contains(" 5 tests successful", output);
+        Assert.Contains(" 6 tests successful", output);
     }
 
     [FactWith(Need.TestRunners)]

@@ -65,7 +65,7 @@ internal sealed class ScenarioDriver : IAsyncDisposable
             ["ports", var port] => options with { Ports = [Number(port)] },
             ["registryPort", var port] => options with { RegistryPort = Number(port) },
             ["controlPort", _] => options,    // a cluster in the test's process has no routes
-            ["sasl", var mechanism] => options with { Sasl = Named<LoginMechanism>(mechanism) },
+            ["sasl", var mechanism] => options with { Sasl = Named<TestSasl>(mechanism) },
             ["users", var name, var password] => options with { Users = Pair(name, password) },
             ["tls", _] => options with { Tls = true },
             ["containerHost", var host] => options with { ContainerHost = host },

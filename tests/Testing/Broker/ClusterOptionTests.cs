@@ -74,7 +74,7 @@ public sealed class ClusterOptionTests
     public async Task The_report_says_why_a_client_cannot_connect(string setting, string value, string reason)
     {
         await using var kafka =
-            await TestCluster.Start(new TestClusterOptions { Sasl = LoginMechanism.ScramSha256, Tls = true });
+            await TestCluster.Start(new TestClusterOptions { Sasl = TestSasl.ScramSha256, Tls = true });
         var config = kafka.ClientConfig;
         config[setting] = value;
         using var producer = Quiet(config);
@@ -92,7 +92,7 @@ public sealed class ClusterOptionTests
         {
             Topics = ["t"],
             ContainerHost = "localhost",
-            Sasl = LoginMechanism.Plain,
+            Sasl = TestSasl.Plain,
             Users = new Dictionary<string, string> { ["ada"] = "a", ["bo"] = "b" },
             Settings = new Dictionary<string, string>
             {

@@ -45,6 +45,42 @@ public sealed class GroupWaitTests
             static error => error.Message.EndsWith("has not begun to read it. Does it poll?"));
     }
 
+    [Theory]
+    [InlineData(GroupProtocol.Classic)]
+    [InlineData(GroupProtocol.Consumer)]
+    public async Task A_group_has_not_caught_up_with_a_topic_that_it_has_not_noticed_yet(
+        GroupProtocol protocol)
+    {
+        await using var kafka = await TestCluster.Start(new TestClusterOptions { Topics = ["t"] });
+        await kafka.Produce("t", "a");
+        var config =
+            new ConsumerConfig { GroupProtocol = protocol, AutoOffsetReset = AutoOffsetReset.Earliest };
+        using var consumer = Subscribe(kafka, config, "later");
+        consumer.Commit(NextRecord(consumer));
+        await kafka.WaitForCatchUp("g", Long);
+
+        await kafka.Produce("later", "b");
+
+        var early =
+            await Assert.ThrowsAsync<TestClusterException>(() => kafka.WaitForCatchUp("g", TimeSpan.Zero));
+        Assert.Matches("later|state", early.Message);
+    }
+
+    [Fact]
+    public async Task A_member_that_has_died_is_not_ready()
+    {
+        await using var kafka = await TestCluster.Start(new TestClusterOptions { Topics = ["t"] });
+        await kafka.Produce("t", "a");
+        using (var consumer = Subscribe(kafka, new() { AutoOffsetReset = AutoOffsetReset.Earliest }))
+        {
+            consumer.Commit(consumer.Consume(Long));    // without Close, it does not leave
+        }
+
+        await Deadline.Until(
+            () => Record.ExceptionAsync(() => kafka.WaitForAssignment("g", 1, TimeSpan.Zero)),
+            static error => error?.Message.Contains("which is not connected") == true);
+    }
+
     [Fact]
     public async Task The_markers_of_transactions_and_aborted_records_are_no_lag()
     {
@@ -69,6 +105,12 @@ public sealed class GroupWaitTests
 
         Assert.Contains("t-0 has a lag of 1", early.Message);
         Assert.Equal(["kept"], (await kafka.Read("t")).Select(static it => it.Value));
+
+        producer.BeginTransaction();
+        await producer.ProduceAsync("t", new() { Value = "open" });
+        var hidden =
+            await Assert.ThrowsAsync<TestClusterException>(() => kafka.WaitForCatchUp("g", TimeSpan.Zero));
+        Assert.Contains("an open transaction hides the records of t-0", hidden.Message);
     }
 
     [Fact]
@@ -97,12 +139,28 @@ public sealed class GroupWaitTests
         Assert.Contains("does not exist", gone.Message);
     }
 
-    private static IConsumer<Ignore, string> Subscribe(TestCluster kafka, ConsumerConfig config)
+    private static ConsumeResult<Ignore, string> NextRecord(IConsumer<Ignore, string> consumer)
+    {
+        while (true)
+        {
+            try
+            {
+                return consumer.Consume(Long);
+            }
+            catch (ConsumeException error) when (error.Error.Code == ErrorCode.UnknownTopicOrPart)
+            {
+                // The client reports a missing topic once.
+            }
+        }
+    }
+
+    private static IConsumer<Ignore, string> Subscribe(
+        TestCluster kafka, ConsumerConfig config, params string[] further)
     {
         (config.BootstrapServers, config.GroupId) = (kafka.BootstrapServers, "g");
         (config.EnableAutoCommit, config.FetchWaitMaxMs) = (false, 20);
         var consumer = new ConsumerBuilder<Ignore, string>(config).Build();
-        consumer.Subscribe("t");
+        consumer.Subscribe(["t", .. further]);
         return consumer;
     }
 }

@@ -35,13 +35,13 @@ internal sealed class RecordRoutes(TestCluster cluster)
         given.Count(Timeout) is { } ms ? TimeSpan.FromMilliseconds(ms) : null;
 
     private static JsonReply Show(IReadOnlyList<StoredRecord> records) =>
-        new(new JsonObject { ["records"] = new JsonArray([.. records.Select(RecordJson.Write)]) });
+        new(new JsonObject { ["records"] = new JsonArray([.. records.Select(RouteRecords.Write)]) });
 
     private async Task<JsonReply> Produce(string topic, RouteBody given)
     {
         var all =
             given.Members["records"] as JsonArray ?? throw new JsonException("records must be an array");
-        var records = all.Select(RecordJson.Read).ToList();
+        var records = all.Select(RouteRecords.Read).ToList();
         await (given.IsOn("withSchema")
             ? cluster.ProduceWithSchema(topic, records)
             : cluster.Produce(topic, records));
@@ -50,7 +50,7 @@ internal sealed class RecordRoutes(TestCluster cluster)
 
     private async Task<JsonReply> Register(RouteBody given)
     {
-        var schema = RecordJson.TextOf(given.Members["schema"]) ?? throw new JsonException("give schema");
+        var schema = RouteRecords.TextOf(given.Members["schema"]) ?? throw new JsonException("give schema");
         var type = given.Text("type") ?? "AVRO";
         var id = await cluster.RegisterSchema(given.RequiredText("subject"), schema, type);
         return new(new JsonObject { ["id"] = id });

@@ -143,9 +143,9 @@ internal sealed class TestClusterFlags
             ? "use the name of server.properties, such as auto.create.topics.enable"
             : setting == BrokerSettingTable.HttpListener ? "the console is at consoleUrl" : null;
 
-    private static LoginMechanism MechanismOf(string name)
+    private static TestSasl MechanismOf(string name)
     {
-        var all = Enum.GetValues<LoginMechanism>().ToDictionary(TestAccess.NameOf);
+        var all = Enum.GetValues<TestSasl>().ToDictionary(TestAccess.NameOf);
         return all.TryGetValue(name.ToUpperInvariant(), out var mechanism)
             ? mechanism
             : throw Mistake($"the SASL mechanism must be {string.Join(" or ", all.Keys)}, but is '{name}'.");

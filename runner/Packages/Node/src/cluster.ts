@@ -33,6 +33,7 @@ export class Cluster {
   /** The bootstrap.servers for a client in a container; null without a `containerHost`. */
   readonly containerBootstrapServers: string | null;
   readonly containerSchemaRegistryUrl: string | null;
+  private runningTest?: object;
 
   private constructor(
     description: Description,
@@ -184,15 +185,28 @@ export class Cluster {
     return (await this.send<{ report: string }>('/report')).report;
   }
 
-  /** Runs one test between `beginTest` and `heal`. If the test fails, its error gets the report. */
+  /**
+   * Runs one test between `beginTest` and `heal`. If the test fails, its error gets the report. After a
+   * timeout the runner begins the next test, which then prints that report and heals.
+   */
   async runTest(test: () => unknown): Promise<void> {
-    await this.beginTest();
+    const own = {};
+    const hasTimedOut = this.runningTest !== undefined;
+    this.runningTest = own;
+    if (hasTimedOut) {
+      process.stderr.write(`The previous test has not ended. ${await this.report()}\n`);
+      await this.heal();
+    }
     try {
+      await this.beginTest();
       await test();
     } catch (error) {
-      throw withReport(error, await this.report().catch(String));
+      throw this.runningTest === own ? withReport(error, await this.report().catch(String)) : error;
     } finally {
-      await this.heal();
+      if (this.runningTest === own) {
+        this.runningTest = undefined;
+        await this.heal();
+      }
     }
   }
 
@@ -203,6 +217,10 @@ export class Cluster {
 
   /** Ends the brokers, and deletes their data. A cluster from `connect` stays for its owner. */
   async close(): Promise<void> {
+    if (this.runningTest !== undefined) {
+      this.runningTest = undefined;
+      process.stderr.write(`The last test has not ended. ${await this.report().catch(String)}\n`);
+    }
     await this.owned?.close();
   }
 

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import json
 from base64 import b64decode, b64encode
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, Union
+
+_Header = Union[str, bytes, None]
 
 
 @dataclass(frozen=True)
@@ -23,7 +25,7 @@ class NewRecord:
 
     value: object
     key: object = None
-    headers: Mapping[str, str | bytes | None] = field(default_factory=dict)
+    headers: Mapping[str, _Header] | Iterable[tuple[str, _Header]] = field(default_factory=dict)
     partition: int | None = None
     timestamp_ms: int | None = None
 
@@ -48,7 +50,7 @@ def to_route(given: object) -> dict[str, Any]:
     record = given if isinstance(given, NewRecord) else NewRecord(given)
     headers = {
         name: _base64(value.encode() if isinstance(value, str) else value)
-        for name, value in record.headers.items()
+        for name, value in dict(record.headers).items()
     }
     return {
         **_part("key", record.key),

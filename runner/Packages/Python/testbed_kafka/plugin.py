@@ -59,7 +59,7 @@ def testbed(pytestconfig: pytest.Config) -> Iterator[Cluster]:
     With xdist, each worker has a cluster of its own.
     """
     names = [*_NUMBERS, *_LISTS, *_PAIRS, *_TEXTS, *_SWITCHES]
-    options: dict[str, Any] = {name: pytestconfig.getini(f"testbed_{name}") for name in names}
+    options: dict[str, Any] = {name: _setting(pytestconfig, name) for name in names}
     options |= {name: dict(_split(name, line) for line in options[name]) for name in _PAIRS}
     options |= {name: options[name] or None for name in _TEXTS}
     with Cluster(**options) as cluster:
@@ -91,6 +91,13 @@ def pytest_runtest_teardown(item: pytest.Item) -> None:
     was_set_up = bool(getattr(item, "funcargs", None))  # a skipped test takes no finalizer
     if was_set_up and cluster is not None and cluster.is_disturbed:
         item.addfinalizer(cluster.heal)
+
+
+def _setting(config: pytest.Config, name: str) -> object:
+    try:
+        return config.getini(f"testbed_{name}")
+    except (TypeError, ValueError) as error:
+        raise pytest.UsageError(f"testbed_{name}: {error}") from error
 
 
 def _clusters_of(item: pytest.Item) -> list[Cluster]:

@@ -27,7 +27,7 @@ public sealed record TestClusterOptions
     /// If set, clients must log in. The brokers accept all three mechanisms, and the cluster's ClientConfig
     /// uses this one.
     /// </summary>
-    public LoginMechanism? Sasl { get; init; }
+    public TestSasl? Sasl { get; init; }
 
     /// <summary>
     /// The names and passwords for <see cref="Sasl"/>. By default there is one user, "test", with a generated
@@ -58,7 +58,7 @@ public sealed record TestClusterOptions
 }
 
 /// <summary>A SASL mechanism with which a client logs in to a test cluster.</summary>
-public enum LoginMechanism
+public enum TestSasl
 {
     /// <summary>PLAIN.</summary>
     Plain,

@@ -16,7 +16,7 @@ internal sealed class TestAccess
     private const string PlainModule = "org.apache.kafka.common.security.plain.PlainLoginModule";
     private const string ScramModule = "org.apache.kafka.common.security.scram.ScramLoginModule";
 
-    private readonly LoginMechanism? _mechanism;
+    private readonly TestSasl? _mechanism;
 
     /// <exception cref="TestClusterException">TLS cannot work on this system.</exception>
     public TestAccess(TestClusterOptions options, string directory)
@@ -44,11 +44,11 @@ internal sealed class TestAccess
     public string PlainUsers =>
         $"{PlainModule} required{string.Concat(Users.Select(it => $" user_{it.Key}={Quote(it.Value)}"))};";
 
-    public static string NameOf(LoginMechanism mechanism) => mechanism switch
+    public static string NameOf(TestSasl mechanism) => mechanism switch
     {
-        LoginMechanism.Plain => SaslCredentials.PlainName,
-        LoginMechanism.ScramSha256 => ScramMechanism.Sha256.Name,
-        LoginMechanism.ScramSha512 => ScramMechanism.Sha512.Name,
+        TestSasl.Plain => SaslCredentials.PlainName,
+        TestSasl.ScramSha256 => ScramMechanism.Sha256.Name,
+        TestSasl.ScramSha512 => ScramMechanism.Sha512.Name,
         _ => throw new ArgumentOutOfRangeException(nameof(mechanism)),
     };
 
@@ -73,7 +73,7 @@ internal sealed class TestAccess
         var config = CommonConfig(bootstrapServers);
         if (Users is [var (name, password), ..])
         {
-            var module = _mechanism == LoginMechanism.Plain ? PlainModule : ScramModule;
+            var module = _mechanism == TestSasl.Plain ? PlainModule : ScramModule;
             config["sasl.jaas.config"] =
                 $"{module} required username={Quote(name)} password={Quote(password)};";
         }

@@ -11,6 +11,7 @@ internal sealed class TestSettings(TestClusterOptions options, TestAccess access
     private const int ReplicasMax = 3;
     private const string Host = PortReservation.Host;
     private const string ContainerListener = "CONTAINER";
+    private const string AdvertisedHost = "advertised.host.name";    // as Kafka had it before 3.0
     private const string SuperUsers = "super.users";
 
     /// <summary>
@@ -46,7 +47,7 @@ internal sealed class TestSettings(TestClusterOptions options, TestAccess access
     /// <summary>
     /// Without a given factor, two brokers would wait for a third before their first group.
     /// </summary>
-    private static readonly string[] ReplicationFactors =
+    public static readonly string[] ReplicationFactors =
     [
         "default.replication.factor", "offsets.topic.replication.factor",
         "transaction.state.log.replication.factor",
@@ -56,6 +57,10 @@ internal sealed class TestSettings(TestClusterOptions options, TestAccess access
     private string ClientProtocol => options.Sasl is null ? "PLAINTEXT" : "SASL_PLAINTEXT";
 
     private string ClientListener => options.Sasl is null ? "PLAINTEXT" : "CLIENT";
+
+    /// <summary>Returns the host that the brokers advertise to the clients of this machine.</summary>
+    public static string HostOf(TestClusterOptions options) =>
+        options.Settings.GetValueOrDefault(AdvertisedHost, Host);
 
     /// <exception cref="TestClusterException">A given setting is invalid, unknown or reserved.</exception>
     public NodeSettings Of(TestBroker broker, IReadOnlyList<TestBroker> controllers)
@@ -70,6 +75,7 @@ internal sealed class TestSettings(TestClusterOptions options, TestAccess access
         {
             all[name] = ProblemOf(name, own) is { } problem ? throw new TestClusterException(problem) : value;
         }
+        all.Remove(AdvertisedHost);
         if (options.Sasl is not null)
         {
             AddSasl(all);
@@ -87,6 +93,16 @@ internal sealed class TestSettings(TestClusterOptions options, TestAccess access
         if (name is "node.id" or "broker.id")
         {
             return $"The test cluster sets {name} itself; choose the id of its first broker instead.";
+        }
+        if (name == AdvertisedHost)
+        {
+            return HostOf(options) is Host or "localhost"
+                ? null
+                : $"{name} must be localhost or {Host}. For any other name, use the option for containers.";
+        }
+        if (name == "advertised.listeners")
+        {
+            return $"The test cluster sets {name} itself; to advertise localhost, set {AdvertisedHost}.";
         }
         if (own.ContainsKey(name) || name is "log.dir" or "schema.registry.listener")
         {
@@ -118,7 +134,7 @@ internal sealed class TestSettings(TestClusterOptions options, TestAccess access
 
     private void AddSasl(Dictionary<string, string> all)
     {
-        var mechanisms = Enum.GetValues<LoginMechanism>().Select(TestAccess.NameOf);
+        var mechanisms = Enum.GetValues<TestSasl>().Select(TestAccess.NameOf);
         all.TryAdd("sasl.enabled.mechanisms", string.Join(',', mechanisms));
         foreach (var listener in ClientListeners())
         {
@@ -138,7 +154,7 @@ internal sealed class TestSettings(TestClusterOptions options, TestAccess access
     {
         var names = ClientListeners();
         var bound = string.Join(',', names.Select(static name => $"{name}://{Host}:0"));
-        var advertised = $"{ClientListener}://{Host}:{broker.ClientPort}";
+        var advertised = $"{ClientListener}://{HostOf(options)}:{broker.ClientPort}";
         if (broker.ContainerPort is { } port)
         {
             advertised += $",{ContainerListener}://{options.ContainerHost}:{port}";

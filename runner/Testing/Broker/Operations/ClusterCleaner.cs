@@ -13,7 +13,7 @@ namespace Testbed.Testing;
 /// Deletes the data of earlier tests while clients stay open. Clients remember topic ids, offsets, sequence
 /// numbers and schema ids, so the topics and schemas stay, and each log only gets a new start.
 /// </summary>
-internal sealed class ClusterCleaner(BrokerSet brokers, TestAdmin admin)
+internal sealed class ClusterCleaner(BrokerSet brokers, TestAdmin admin, TestTopics known)
 {
     private const string Policy = "cleanup.policy";
 
@@ -41,7 +41,8 @@ internal sealed class ClusterCleaner(BrokerSet brokers, TestAdmin admin)
         {
             await SetPolicies(compacted).ConfigureAwait(false);
         }
-        return topics.ConvertAll(static it => it.Name);
+        known.AllowAgain(topics.Select(static it => it.Name));
+        return [.. filled.Select(static it => it.Topic).Distinct().Order()];
     }
 
     private string UsualPolicy => brokers.All[0].Settings.Values.Text("log.cleanup.policy") ?? "delete";

@@ -24,6 +24,14 @@ internal sealed class ClusterReport(BrokerSet brokers, TestAdmin admin, ProxyOpt
     {
         var text = new StringBuilder("Testbed's brokers have seen this:\n");
         Add("Brokers", [string.Join(", ", brokers.All.Select(StateOf))]);
+        if (DescribeSettings().ToList() is [_, ..] doubts)
+        {
+            Add("Settings", doubts);
+        }
+        if (Journal.Emptied is [_, ..] emptied)
+        {
+            Add("Cleaning", [$"it has deleted the earlier records of {string.Join(", ", emptied)}"]);
+        }
         Add("Refused requests", Journal.Refusals);
         Add("Faults", [.. Journal.Faults, .. proxies.Rules.DescribeUnused()]);
         Add("Groups", await DescribeGroups().ConfigureAwait(false));
@@ -74,6 +82,12 @@ internal sealed class ClusterReport(BrokerSet brokers, TestAdmin admin, ProxyOpt
         }
     }
 
+    private IEnumerable<string> DescribeSettings() =>
+        from name in TestSettings.ReplicationFactors
+        let factor = brokers.All[0].Settings.Values.Int(name)
+        where factor > brokers.All.Count
+        select $"{name}={factor} needs more brokers than the cluster has, so such topics cannot be created";
+
     private string CopyData()
     {
         try
@@ -83,7 +97,8 @@ internal sealed class ClusterReport(BrokerSet brokers, TestAdmin admin, ProxyOpt
             {
                 Copy(new DirectoryInfo(broker.Directory), Path.Combine(folder, $"{broker.Id}"));
             }
-            return $"A copy of each broker's files is in {folder}. Read it with testbed dump-log.";
+            return $"A copy of each broker's files is in {folder}. "
+                + "To see the records of a partition's folder, use testbed log dump --records.";
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -64,7 +64,7 @@ internal sealed record GroupSnapshot(GroupDescription Group, Dictionary<TopicPar
             static topic => topic.Partitions, static (topic, it) => new TopicPartition(topic.Name, it.Index)))
         {
             var hasOffset = Offsets.TryGetValue(partition, out var offset);
-            var rest = await CommittedLog.Read(cluster, partition, offset, timeoutMs, CountedMax);
+            var rest = await CommittedReads.Read(cluster, partition, offset, timeoutMs, CountedMax);
             if (rest.Error != ErrorCode.None)
             {
                 return [.. lines, $"{partition} cannot be read ({rest.Error.KafkaName()})"];
@@ -75,6 +75,10 @@ internal sealed record GroupSnapshot(GroupDescription Group, Dictionary<TopicPar
                 var committed =
                     hasOffset ? $"its committed offset is {offset.Value}" : "nothing is committed";
                 lines.Add($"{partition} has a lag of {lag}, and {committed}");
+            }
+            if (await CommittedReads.DescribeOpenTransaction(cluster, partition, timeoutMs) is { } open)
+            {
+                lines.Add(open);
             }
         }
         return lines;

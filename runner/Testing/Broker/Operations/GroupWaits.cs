@@ -8,7 +8,7 @@ using Testbed.Wire;
 namespace Testbed.Testing;
 
 /// <summary>Waits for a group. A wait that times out says what the group still lacks.</summary>
-internal sealed class GroupWaits(BrokerSet brokers, TestAdmin admin, ConsumerPositions positions)
+internal sealed class GroupWaits(BrokerSet brokers, TestAdmin admin, ProxyOptions proxies)
 {
     /// <summary>A step is repeated after this time, perhaps at a new coordinator.</summary>
     private const long StepMs = 5_000;
@@ -25,7 +25,8 @@ internal sealed class GroupWaits(BrokerSet brokers, TestAdmin admin, ConsumerPos
         var lookupEnd = Instant.Never;
         return Until(cluster, group, timeout, async found =>
         {
-            if (LackOfAssignment(found, memberCount) is { } lack)
+            var lack = LackOfAssignment(found, memberCount) ?? LackOfConnection(found);
+            if ((lack ??= await LackOfTopic(cluster, found)) is not null)
             {
                 lookupEnd = Instant.Never;
                 return lack;
@@ -48,15 +49,42 @@ internal sealed class GroupWaits(BrokerSet brokers, TestAdmin admin, ConsumerPos
     private static string? LackOfBalance(GroupSnapshot found) =>
         found.IsSettled ? null : $"is still in the state {found.Group.State}";
 
-    private static async EngineTask<string?> LackOfProgress(ClusterClient cluster, GroupSnapshot found)
+    private async EngineTask<string?> LackOfProgress(ClusterClient cluster, GroupSnapshot found)
     {
         if (!found.Assigned.Any() && found.Offsets.Count == 0)
         {
             return "has no partitions and no committed offsets";
         }
         var lag = await found.DescribeLag(cluster, StepMs);
+        if (lag.Count == 0)
+        {
+            return LackOfBalance(found) ?? await LackOfTopic(cluster, found);
+        }
         var members = found.Group.Members.Count == 0 ? "has no members, and " : "";
-        return lag.Count > 0 ? $"{members}has not caught up: {string.Join("; ", lag)}" : LackOfBalance(found);
+        var hint = found.Assigned.All(found.Offsets.ContainsKey)
+            ? ""
+            : ". With auto.offset.reset=latest, a member skips the records that are older than its start";
+        return $"{members}has not caught up: {string.Join("; ", lag)}{hint}";
+    }
+
+    private string? LackOfConnection(GroupSnapshot found) =>
+        found.Group.Members.FirstOrDefault(it => !proxies.Members!.IsConnected(it)) is { } member
+            ? $"still has the client {member.ClientId}, which is not connected. A member that has not left "
+                + "keeps its partitions until its session.timeout.ms ends"
+            : null;
+
+    /// <summary>A subscribed topic that does not exist holds nothing up, because it has no records.</summary>
+    private async EngineTask<string?> LackOfTopic(ClusterClient cluster, GroupSnapshot found)
+    {
+        var unassigned = found.Group.Members.SelectMany(proxies.Members!.TopicsOf)
+            .Except(found.Assigned.Select(static it => it.Topic))
+            .ToList();
+        var topics =
+            unassigned is [] ? [] : (await new Admin(cluster).DescribeTopics(unassigned, StepMs)).Value;
+        return topics?.FirstOrDefault(static it => it.Error == ErrorCode.None) is { } late
+            ? $"has no partitions of {late.Name} yet. Clients notice a new topic only after minutes, so "
+                + "create it before they subscribe"
+            : null;
     }
 
     private async EngineTask Until(
@@ -65,7 +93,7 @@ internal sealed class GroupWaits(BrokerSet brokers, TestAdmin admin, ConsumerPos
         TimeSpan timeout,
         Func<GroupSnapshot, EngineTask<string?>> lackOf)
     {
-        var deadline = cluster.Shard.Now.PlusMs((long)timeout.TotalMilliseconds);
+        var limit = new WaitLimit(cluster.Shard, timeout);
         while (true)
         {
             var (found, lack) = await Find(cluster, group);
@@ -74,11 +102,9 @@ internal sealed class GroupWaits(BrokerSet brokers, TestAdmin admin, ConsumerPos
             {
                 return;
             }
-            if (cluster.Shard.Now >= deadline)
+            if (limit.IsOver)
             {
-                var end = lack.EndsWith('?') ? "" : ".";
-                throw new TestClusterException(
-                    $"After {timeout.TotalSeconds} s, the group {group} {lack}{end}");
+                throw limit.Failure($"the group {group} {lack}");
             }
             await cluster.Shard.Delay(TestAdmin.PollMs);
         }
@@ -101,8 +127,8 @@ internal sealed class GroupWaits(BrokerSet brokers, TestAdmin admin, ConsumerPos
     private string? LackOfPosition(GroupSnapshot found, bool isLenient) => (
         from member in found.Group.Members
         from partition in member.Assignment
-        where !found.Offsets.ContainsKey(partition) && !positions.IsKnown(found.Group.Id, partition)
-        where !(isLenient && positions.IsTaken(found.Group.Id, partition, member.ClientId))
+        where !found.Offsets.ContainsKey(partition) && !proxies.Positions!.IsKnown(found.Group.Id, partition)
+        where !(isLenient && proxies.Positions!.IsTaken(found.Group.Id, partition, member.ClientId))
         select $"has given {partition} to the client {member.ClientId}, which has not begun to read it. "
             + "Does it poll?").FirstOrDefault();
 }

@@ -26,7 +26,7 @@ internal sealed class TestReader(BrokerSet brokers, TestAdmin admin)
             throw new TestClusterException($"The topic {topic} does not exist.");
         }
         var read = await admin.Run(cluster => Collect(cluster, topic, count, timeout)).ConfigureAwait(false);
-        var (schemas, records) = (new TestSchemas(brokers), new List<StoredRecord>());
+        var (schemas, records) = (new ClusterSchemas(brokers), new List<StoredRecord>());
         foreach (var (partition, all) in read)
         {
             foreach (var record in all)
@@ -40,7 +40,7 @@ internal sealed class TestReader(BrokerSet brokers, TestAdmin admin)
     private static async EngineTask<ReadRecords> Collect(
         ClusterClient cluster, string topic, int count, TimeSpan timeout)
     {
-        var deadline = cluster.Shard.Now.PlusMs((long)timeout.TotalMilliseconds);
+        var limit = new WaitLimit(cluster.Shard, timeout);
         var (records, positions) = (new ReadRecords(), new Dictionary<int, Offset>());
         while (true)
         {
@@ -49,18 +49,22 @@ internal sealed class TestReader(BrokerSet brokers, TestAdmin admin)
             foreach (var index in described.Value?[0].Partitions.Select(static it => it.Index) ?? [])
             {
                 var from = positions.GetValueOrDefault(index);
-                var part = await CommittedLog.Read(cluster, new(topic, index), from, StepMs);
+                var part = await CommittedReads.Read(cluster, new(topic, index), from, StepMs);
                 records.TryAdd(index, []);
                 records[index].AddRange(part.Records);
                 positions[index] = part.Next;
-                error = part.Error == ErrorCode.None ? error : part.Error;
+                if (part.Error != ErrorCode.None)
+                {
+                    error = part.Error;
+                    break;
+                }
             }
             var total = records.Values.Sum(static it => it.Count);
             if (error == ErrorCode.None && total >= count)
             {
                 return records;
             }
-            if (cluster.Shard.Now >= deadline)
+            if (limit.IsOver)
             {
                 var state = error switch
                 {
@@ -68,14 +72,20 @@ internal sealed class TestReader(BrokerSet brokers, TestAdmin admin)
                     ErrorCode.UnknownTopicOrPartition => "does not exist",
                     _ => $"cannot be read ({error.KafkaName()})",
                 };
-                throw new TestClusterException($"After {timeout.TotalSeconds} s, the topic {topic} {state}.");
+                foreach (var index in error == ErrorCode.None ? records.Keys.ToList() : [])
+                {
+                    var open =
+                        await CommittedReads.DescribeOpenTransaction(cluster, new(topic, index), StepMs);
+                    state += open is null ? "" : $", and {open}";
+                }
+                throw limit.Failure($"the topic {topic} {state}");
             }
             await cluster.Shard.Delay(TestAdmin.PollMs);
         }
     }
 
     private static async Task<StoredRecord> Decode(
-        TestSchemas schemas, string topic, int partition, ConsumedRecord record)
+        ClusterSchemas schemas, string topic, int partition, ConsumedRecord record)
     {
         var latestMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
         return new StoredRecord

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
+using System.Text.Json;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -13,6 +14,8 @@ namespace Testbed.Testing;
 /// <summary>Writes a test's records. It encodes all of them first, so that a mistake writes none.</summary>
 internal sealed class TestWriter(BrokerSet brokers, TestAdmin admin)
 {
+    private const string Factor = "default.replication.factor";
+
     /// <summary>The broker decides whether a record is too large.</summary>
     private static readonly ProducerOptions Options = new()
     {
@@ -32,6 +35,12 @@ internal sealed class TestWriter(BrokerSet brokers, TestAdmin admin)
         var partitionCount = image.Topic(topic)?.Partitions.Count ?? (settings.IsAutoCreateEnabled
             ? settings.Values.Int("num.partitions")
             : throw new TestClusterException($"The topic {topic} does not exist. Create it first."));
+        var factor = settings.Values.Int(Factor);
+        if (image.Topic(topic) is null && factor > brokers.All.Count)
+        {
+            throw new TestClusterException(
+                $"{topic} cannot be created: {Factor}={factor} needs more brokers.");
+        }
         if (encoded.Find(it => it.Partition < 0 || it.Partition >= partitionCount).Partition is { } missing)
         {
             throw new TestClusterException(
@@ -79,13 +88,32 @@ internal sealed class TestWriter(BrokerSet brokers, TestAdmin admin)
             }
             try
             {
-                return text is null ? bytes : encoder?.Encode(text) ?? BytesOf(text);
+                return text is null ? bytes : encoder is null ? BytesOf(text) : Encode(encoder, text);
             }
             catch (SchemaCodecException error)
             {
                 throw new TestClusterException(
                     $"The {part} of record {index + 1} does not fit {topic}-{part}: {error.Message}", error);
             }
+        }
+    }
+
+    /// <summary>A schema of strings, as keys often have, also takes its text without JSON's quotes.</summary>
+    private static byte[] Encode(PayloadEncoder encoder, string text)
+    {
+        var quoted = $"\"{JsonEncodedText.Encode(text)}\"";
+        return TryEncode(encoder, text) ?? TryEncode(encoder, quoted) ?? encoder.Encode(text);
+    }
+
+    private static byte[]? TryEncode(PayloadEncoder encoder, string json)
+    {
+        try
+        {
+            return encoder.Encode(json);
+        }
+        catch (SchemaCodecException)
+        {
+            return null;
         }
     }
 
@@ -97,7 +125,7 @@ internal sealed class TestWriter(BrokerSet brokers, TestAdmin admin)
 
     private async Task<(PayloadEncoder? Keys, PayloadEncoder? Values)> EncodersOf(string topic)
     {
-        var schemas = new TestSchemas(brokers);
+        var schemas = new ClusterSchemas(brokers);
         try
         {
             var keys = await schemas.EncoderOf($"{topic}-key").ConfigureAwait(false);

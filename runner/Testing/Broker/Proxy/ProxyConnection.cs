@@ -62,6 +62,7 @@ internal sealed class ProxyConnection(Socket client, int broker, ProxyOptions op
             Dispose();
             _tap?.OnClosed();
             options.Positions?.OnClosed(this);
+            options.Members?.OnClosed(this);
         }
     }
 
@@ -237,6 +238,7 @@ internal sealed class ProxyConnection(Socket client, int broker, ProxyOptions op
             _rules.Learn(metadata);
         }
         options.Positions?.OnResponse(ClientId, response);
+        options.Members?.OnResponse(this, ClientId, request, response);
         if (options.Journal is { } journal)
         {
             foreach (var item in ResponseRefusals.Of(request, response, header.RequestApiVersion, _rules))

@@ -20,4 +20,7 @@ internal sealed record ProxyOptions(RequestRules Rules)
 
     /// <summary>Null if nobody will wait for a group.</summary>
     public ConsumerPositions? Positions { get; init; }
+
+    /// <inheritdoc cref="Positions"/>
+    public MemberTraffic? Members { get; init; }
 }

@@ -28,6 +28,9 @@ internal sealed class TrafficJournal
 
     public List<string> Faults => Show(_faults);
 
+    /// <summary>The topics whose records were deleted for this test.</summary>
+    public List<string> Emptied { get; set; } = [];
+
     public void Clear()
     {
         lock (_lock)
@@ -35,6 +38,7 @@ internal sealed class TrafficJournal
             _refusals.Clear();
             _faults.Clear();
             _groups.Clear();
+            Emptied = [];
             _clock.Restart();
         }
     }

@@ -213,7 +213,7 @@ internal sealed class PrivateCluster(TestCluster brokers, CancellationToken stop
     private async EngineTask<List<ConsumedRecord>> ReadNew(ClusterClient cluster, TopicPartition partition)
     {
         var from = _readEnds.GetValueOrDefault(partition);
-        var part = await CommittedLog.Read(cluster, partition, from, TimeoutMs);
+        var part = await CommittedReads.Read(cluster, partition, from, TimeoutMs);
         Require($"read {partition}", part.Error);
         _readEnds[partition] = part.Next;
         return part.Records;

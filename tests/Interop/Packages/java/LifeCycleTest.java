@@ -6,14 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -72,6 +75,11 @@ class LifeCycleTest {
             var report = failure.getSuppressed()[0].getMessage();
             assertTrue(report.contains("the rule on Fetch has hit no request"), report);
         }
+    }
+
+    @Test
+    void aTimeoutEndsAWait() {
+        assertEquals(TimeoutException.class, failuresOf(Waiting.class).get(0).getClass());
     }
 
     @Test
@@ -151,6 +159,15 @@ class LifeCycleTest {
         void seesOnlyItsOwnRecord(TestbedCluster cluster) {
             cluster.fault(FaultRule.on(Api.FETCH).loseRequest());
             assertEquals(0, cluster.read("orders").size());
+        }
+    }
+
+    @Testbed
+    static class Waiting {
+        @Test
+        @Timeout(1)
+        void waitsInVain(TestbedCluster cluster) {
+            cluster.waitForRecords("nothing", 1, Duration.ofDays(1));
         }
     }
 

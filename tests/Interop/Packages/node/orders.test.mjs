@@ -33,6 +33,23 @@ test('a failed test gets the report', async () => {
   await assert.rejects(failing, (error) => /2 was paused/.test(error.message) && error.cause.actual === 1);
 });
 
+test('a test that has timed out neither keeps its faults nor heals those of the next', async () => {
+  let begin, end;
+  const begun = new Promise((resolve) => (begin = resolve));
+  const late = cluster.runTest(async () => {
+    await cluster.fault({ api: 'Fetch', loseRequest: true });
+    await new Promise((resolve) => begin((end = resolve)));
+  });
+  await begun;
+
+  await cluster.runTest(async () => {
+    await cluster.fault({ api: 'Produce', loseRequest: true });
+    end();
+    await late;
+    assert.match(await cluster.report(), /Faults:\s+the rule on Produce has hit no request\s+Groups/);
+  });
+});
+
 test('KafkaJS logs in, and subscribes before its topic exists', async (context) => {
   const own = await Cluster.start({ sasl: 'SCRAM-SHA-512', tls: true, syncTopicCreation: true });
   const consumer = new Kafka(own.kafkaJsConfig).consumer({ groupId: 'billing', maxWaitTimeInMs: 50 });

@@ -6,7 +6,11 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 
 /** Calls the HTTP routes of {@code testbed test-cluster}. */
 final class Routes {
@@ -24,8 +28,25 @@ final class Routes {
     }
 
     Reply post(String path, Map<String, ?> body) {
-        var waitMs = body.containsKey("timeoutMs") ? (Long) body.get("timeoutMs") : 0;
-        return call(path, Json.write(body), waitMs);
+        return call(path, Json.write(body), 0);
+    }
+
+    /** A thread that reads a socket ignores the interrupt of JUnit's Timeout, so another thread reads. */
+    Reply await(String path, Map<String, ?> wanted, Duration timeout) {
+        Map<String, Object> body = new HashMap<>(wanted);
+        body.put("timeoutMs", timeout.toMillis());
+        var waiting = new FutureTask<>(() -> call(path, Json.write(body), timeout.toMillis()));
+        var thread = new Thread(waiting, "testbed wait");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            return waiting.get();
+        } catch (ExecutionException error) {
+            throw new ClusterException(error.getCause().getMessage());
+        } catch (InterruptedException error) {
+            Thread.currentThread().interrupt();
+            throw new ClusterException("The wait was interrupted.", error);
+        }
     }
 
     private Reply call(String path, String body, long waitMs) {

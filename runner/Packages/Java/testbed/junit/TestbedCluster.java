@@ -168,8 +168,7 @@ public final class TestbedCluster implements AutoCloseable {
 
     /** Waits until a topic has at least so many records, and returns all that it has. */
     public List<StoredRecord> waitForRecords(String topic, int count, Duration timeout) {
-        var wanted = Map.of("topic", topic, "count", count, "timeoutMs", timeout.toMillis());
-        return recordsOf(routes.post("/wait/records", wanted));
+        return recordsOf(routes.await("/wait/records", Map.of("topic", topic, "count", count), timeout));
     }
 
     /** Waits up to 30 s until a group has its partitions, and will get each record that is written later. */
@@ -184,8 +183,7 @@ public final class TestbedCluster implements AutoCloseable {
 
     /** Waits until a group of at least so many members has its partitions. */
     public void waitForAssignment(String group, int members, Duration timeout) {
-        var wanted = Map.of("group", group, "members", members, "timeoutMs", timeout.toMillis());
-        routes.post("/wait/assignment", wanted);
+        routes.await("/wait/assignment", Map.of("group", group, "members", members), timeout);
     }
 
     /** Waits up to 30 s until a group has committed all records of the topics that it reads. */
@@ -195,7 +193,7 @@ public final class TestbedCluster implements AutoCloseable {
 
     /** Waits until a group has committed all records of the topics that it reads. */
     public void waitForCatchUp(String group, Duration timeout) {
-        routes.post("/wait/catch-up", Map.of("group", group, "timeoutMs", timeout.toMillis()));
+        routes.await("/wait/catch-up", Map.of("group", group), timeout);
     }
 
     /** Stops brokers as {@code kill -9} would. */

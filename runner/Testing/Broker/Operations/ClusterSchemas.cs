@@ -11,7 +11,7 @@ using Testbed.Schemas;
 namespace Testbed.Testing;
 
 /// <summary>Uses a test cluster's registry to turn JSON into records and back, for one operation.</summary>
-internal sealed class TestSchemas
+internal sealed class ClusterSchemas
 {
     private const int Ok = 200;
     private const int FirstServerError = 500;
@@ -19,7 +19,7 @@ internal sealed class TestSchemas
     private readonly BrokerSet _brokers;
     private readonly SchemaCodec _codec;
 
-    public TestSchemas(BrokerSet brokers)
+    public ClusterSchemas(BrokerSet brokers)
     {
         _brokers = brokers;
         _codec = new SchemaCodec(path => Call("GET", path, ""));

@@ -8,7 +8,7 @@ using Testbed.Testing;
 namespace Testbed.Runner.Commands;
 
 /// <summary>A record in the routes of a test cluster. Its bytes are in members that end in Base64.</summary>
-internal static class RecordJson
+internal static class RouteRecords
 {
     private static readonly string[] Members =
         ["key", "keyBase64", "value", "valueBase64", "headers", "headersBase64", "partition", "timestampMs"];

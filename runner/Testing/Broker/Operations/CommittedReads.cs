@@ -6,7 +6,7 @@ using Testbed.Wire;
 namespace Testbed.Testing;
 
 /// <summary>Reads what a consumer with isolation.level=read_committed can see of a partition now.</summary>
-internal static class CommittedLog
+internal static class CommittedReads
 {
     private const IsolationLevel Committed = IsolationLevel.ReadCommitted;
 
@@ -46,6 +46,21 @@ internal static class CommittedLog
             consumer.Close();
         }
         return new(error, records, next, end.Offset);
+    }
+
+    /// <summary>
+    /// Describes a transaction that is open, and so hides all later records; otherwise null.
+    /// </summary>
+    public static async EngineTask<string?> DescribeOpenTransaction(
+        ClusterClient cluster, TopicPartition partition, long timeoutMs)
+    {
+        var admin = new Admin(cluster);
+        var end =
+            await admin.ListOffset(partition, OffsetFinder.Latest, IsolationLevel.ReadUncommitted, timeoutMs);
+        var stable = await admin.ListOffset(partition, OffsetFinder.Latest, Committed, timeoutMs);
+        return (end.Error, stable.Error) is (ErrorCode.None, ErrorCode.None) && stable.Offset < end.Offset
+            ? $"an open transaction hides the records of {partition} from offset {stable.Offset.Value} on"
+            : null;
     }
 }
 
