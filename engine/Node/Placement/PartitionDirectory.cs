@@ -71,6 +71,9 @@ internal static class PartitionDirectory
             ? found == topicId
             : await IsThere(disk, directory) != false;
 
+    public static async EngineTask<bool> IsOfOther(IDisk disk, string directory, Uuid topicId) =>
+        await TopicOf(disk, directory) is { } found && found != topicId;
+
     /// <summary>
     /// Whether the directory has a partition's name and a partition.metadata file. The metadata log does not
     /// count.

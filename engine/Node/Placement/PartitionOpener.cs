@@ -203,6 +203,10 @@ internal sealed class PartitionOpener(
         // the replica has lost records, so that it does not stay an eligible leader.
         var isAfterShutdown = !_hasStarted && node.CleanDirectories.Contains(logDir.Id);
         var savedEnd = isAfterShutdown && image.Replicas.Count > 1 ? logDir.RecoveryPoints.Of(name) : default;
+        if (savedEnd > Offset.Zero && await PartitionDirectory.IsOfOther(logDir.Disk, directory, topicId))
+        {
+            savedEnd = Offset.Zero;    // it belongs to a deleted topic with the same name
+        }
         var mayCreate = () => MayBeginEmpty(logDir, name, image);
         if (await PartitionDirectory.Ensure(node.Shard, logDir, name, topicId, mayCreate) is { } problem)
         {

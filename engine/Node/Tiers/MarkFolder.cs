@@ -63,6 +63,7 @@ internal sealed class MarkFolder(TierContext context, StorePlace place)
         {
             return false;
         }
+        var previous = Own.Last;
         if (!await Record(Own.Next(context.Writer.NewToken())))
         {
             return IsCurrent && context.Writer.IsUnsupported;
@@ -72,11 +73,21 @@ internal sealed class MarkFolder(TierContext context, StorePlace place)
             return false;
         }
 
+        // The new mark would hide that the store has just been replaced by an outdated copy.
+        if (!_listed.Contains(previous) && _listed.Exists(IsBeforePrevious))
+        {
+            await ReportConflict();
+            return false;
+        }
+
         // No delayed write of the ledger can name one of these objects, because the last write has succeeded.
         _ = Remove(_listed.Where(Own.Replaces));
         return true;
 
         bool IsLastStored() => MatchedAt is not null && (Own.Last.Number == 0 || _listed.Contains(Own.Last));
+
+        bool IsBeforePrevious(StoreMark mark) =>
+            Own.Owns(mark) && mark.Kind == StoreMark.Progress && mark.Number < previous.Number;
     }
 
     public async EngineTask AddSpares()

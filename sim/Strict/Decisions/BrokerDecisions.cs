@@ -81,7 +81,8 @@ internal static class BrokerDecisions
         var isRival = known is { IsShuttingDown: false } && !isSame
             && (hasOwnDisks || previous != known.Epoch);
         var hasMoved = known?.Endpoints.Any(old => request.Listeners.TrueForAll(
-            listener => listener.Host != old.Address.Host)) == true;
+            listener => listener.Host != old.Address.Host))
+            ?? step.Before.PartitionsOn(new NodeId(id)).Any();
         var isAlive = known is { IsFenced: false } && step.IsConfirmed(id)
             && step.Now.MsSince(step.Term.SilentSince(id)) < step.Term.SessionMs / 4;
         var isCopy =

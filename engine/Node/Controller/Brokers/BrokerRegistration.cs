@@ -148,10 +148,15 @@ public static class BrokerRegistration
     /// </summary>
     private static bool MayBeInClone(
         MetadataImage image, BrokerSessions sessions, BrokerRegistrationRequest request) =>
+        MayHaveMoved(image, request)
+        && image.LiveBrokers.Any(other => other.Id.Value != request.BrokerId && !sessions.HasHeard(other.Id));
+
+    /// <summary>A broker that was unregistered keeps its replicas, but its address is forgotten.</summary>
+    private static bool MayHaveMoved(MetadataImage image, BrokerRegistrationRequest request) =>
         image.Broker(new NodeId(request.BrokerId)) is { } known
-        && !known.Endpoints.Select(static endpoint => endpoint.Address)
-            .SequenceEqual(request.Listeners.Select(static it => new NetworkAddress(it.Host, it.Port)))
-        && image.LiveBrokers.Any(other => other.Id != known.Id && !sessions.HasHeard(other.Id));
+            ? !known.Endpoints.Select(static endpoint => endpoint.Address)
+                .SequenceEqual(request.Listeners.Select(static it => new NetworkAddress(it.Host, it.Port)))
+            : image.PartitionsOn(new NodeId(request.BrokerId)).Any();
 
     private static ErrorCode Refusal(MetadataDraft draft, BrokerRegistrationRequest request)
     {
