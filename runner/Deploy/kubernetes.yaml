@@ -20,6 +20,7 @@ spec:
         - {protocol: TCP, port: 1, endPort: 9091}
         - {protocol: TCP, port: 9095, endPort: 65535}
         - {protocol: UDP}
+
 ---
 # Source: testbed/templates/nodes.yaml
 apiVersion: policy/v1
@@ -54,6 +55,7 @@ spec:
   ports:
     - {name: kafka, port: 9092}
     - {name: http, port: 11092}
+
 ---
 # Source: testbed/templates/nodes.yaml
 apiVersion: apps/v1
@@ -61,7 +63,7 @@ kind: StatefulSet
 metadata:
   name: testbed
   annotations:
-    testbed/pod-checksum: "55c5b819716c985c"
+    testbed/pod-checksum: "b32588596b835761"
 spec:
   serviceName: testbed-nodes
   replicas: 3
@@ -134,6 +136,14 @@ spec:
             - {name: kafka, containerPort: 9092}
             - {name: controller, containerPort: 9093}
             - {name: http, containerPort: 11092}
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - sh
+                  - -c
+                  - >-
+                    testbed maintain may-stop "$KAFKA_NODE_ID" --wait 60 --bootstrap-server testbed:9092
           readinessProbe:
             httpGet: {path: /health/ready, port: http, scheme: HTTP}
             periodSeconds: 5

@@ -59,6 +59,7 @@ pdb: {create: true, maxUnavailable: 1}
 
 rollout:
   admissionPolicy: true    # stops no ready pod while another is unready; needs rights for the whole cluster
+  stopWaitSeconds: 60      # how long a deleted pod keeps running while the cluster needs it; 0 to 90
 
 networkPolicy:
   create: true             # only the release's own pods reach the controllers' port

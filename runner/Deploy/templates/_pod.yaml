@@ -56,6 +56,17 @@ spec:
         {{- if and $.hasBrokers .externalAccess.type }}
         - {name: external, containerPort: 9094}
         {{- end }}
+      {{- with int .rollout.stopWaitSeconds }}
+      lifecycle:
+        preStop:
+          exec:
+            command:
+              - sh
+              - -c
+              - >-
+                testbed maintain may-stop "$KAFKA_NODE_ID" --wait {{ . }}
+                {{- if not $hasProfile }} --bootstrap-server {{ include "testbed.name" $ }}:9092{{ end }}
+      {{- end }}
       readinessProbe:
         httpGet: {path: /health/ready, port: http, scheme: {{ upper $scheme }}}
         periodSeconds: 5
