@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
@@ -71,6 +72,13 @@ public sealed class Node
     {
         get => _context.HostTroubles;
         init => _context.HostTroubles = value;
+    }
+
+    /// <inheritdoc cref="NodeContext.FeatureRanges"/>
+    internal ImmutableArray<FeatureRange> FeatureRanges
+    {
+        get => _context.FeatureRanges;
+        init => _context.FeatureRanges = value;
     }
 
     internal RestartTrial Restart => _context.Restart;

@@ -76,6 +76,7 @@ internal static class CommandTree
     private static Command[] CheckCommands(Output output) =>
     [
         HealthCommand.Build(output),
+        MaintainCommand.Build(output),
         BrokersCommand.Build(output),
         QuorumCommand.Build(output),
         LogDirsCommand.Build(output),

@@ -66,6 +66,7 @@ internal static class QuorumRoles
         HeartbeatMs = node.Settings.Values.Period(Setting.Controller.BrokerHeartbeatIntervalMs),
         TimeoutMs = node.Settings.Values.Period(Setting.Controller.BrokerSessionTimeoutMs),
         HasObjectStore = node.Tiers.HasStore,
+        FeatureRanges = node.FeatureRanges,
     };
 
     /// <summary>Describes this node as a voter with its advertised controller listeners.</summary>

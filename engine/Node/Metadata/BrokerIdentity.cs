@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 
@@ -20,4 +21,6 @@ public sealed record BrokerIdentity(
     public long TimeoutMs { get; init; } = 9_000;
 
     internal bool HasObjectStore { get; init; }
+
+    internal ImmutableArray<FeatureRange> FeatureRanges { get; init; } = Features.Supported;
 }

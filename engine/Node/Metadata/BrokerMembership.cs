@@ -247,7 +247,7 @@ public sealed class BrokerMembership(
 
     private List<FeatureRange> Ranges()
     {
-        var ranges = Features.Supported.ToList();
+        var ranges = self.FeatureRanges.ToList();
         if (directories.Any(static one => one.Disk.IgnoresCase))
         {
             ranges.Add(new FeatureRange(Features.IgnoresCase, 0, 1));

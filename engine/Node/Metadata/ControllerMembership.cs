@@ -153,5 +153,5 @@ public sealed class ControllerMembership(
         ],
     };
 
-    private static ImmutableArray<FeatureRange> Ranges => Features.Supported.Add(Features.OfTieredStorage);
+    private ImmutableArray<FeatureRange> Ranges => self.FeatureRanges.Add(Features.OfTieredStorage);
 }

@@ -71,7 +71,7 @@ internal sealed class ClosedReplicas(NodeContext node, PartitionOpener opener)
         var name = $"{topic.Name}-{image.Index}";
         var (state, fix) = log is not null ? ($"is offline: {log.OfflineReason}", Advice(image))
             : opener.LacksRoom(topic.Id) ? ("is not open, because its disk is full", NodeTrouble.MakeRoom)
-            : ("is not open", "Check the broker's disks and its log");
+            : ("is not open", NodeTrouble.CheckDisks);
         return new(NodeTrouble.ReplicaOffline, name, $"the replica {name} {state}", fix);
     }
 

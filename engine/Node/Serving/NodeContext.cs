@@ -52,6 +52,9 @@ public sealed class NodeContext
 
     public ClusterMetadata Metadata { get; }
 
+    /// <summary>The levels that the node announces. The simulator gives older releases fewer.</summary>
+    internal ImmutableArray<FeatureRange> FeatureRanges { get; set; } = Features.Supported;
+
     public MetadataImage Image => Metadata.Image;
 
     /// <summary>The kraft.version that this node knows, or 0 before it has booted.</summary>

@@ -2,6 +2,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Maintenance;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -42,7 +43,7 @@ internal static class ControllerLookup
         {
             ErrorCode.None when active is not null => new NetworkAddress(active.Host, active.Port),
             ErrorCode.None => throw new CommandException(
-                $"no controller is active; check that {ClusterHealth.MajorityRuns}, and try again"),
+                $"no controller is active; check that {HealthRules.MajorityRuns}, and try again"),
             ErrorCode.MismatchedEndpointType =>
                 throw new CommandException($"{given} is a broker's listener; use --bootstrap-server for it"),
             var error => throw new CommandException(ClientErrors.Words(error, response.ErrorMessage)),

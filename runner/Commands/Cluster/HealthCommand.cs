@@ -1,10 +1,9 @@
 using System;
 using System.CommandLine;
 using System.Diagnostics;
-using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using Testbed.Node.Requests;
+using Testbed.Node.Maintenance;
 
 namespace Testbed.Runner.Commands;
 
@@ -45,7 +44,7 @@ internal sealed class HealthCommand
         {
             flags._wait, flags._ignore, flags._ignoreBroker, flags._json,
         };
-        flags._ignore.AcceptOnlyFromAmong(ClusterHealth.Kinds);
+        flags._ignore.AcceptOnlyFromAmong(HealthRules.Kinds);
         flags._client.AddTo(command);
         command.SetAction((parsed, cancel) => flags.Run(output, parsed, cancel));
         return command;
@@ -54,21 +53,12 @@ internal sealed class HealthCommand
     private async Task<int> Run(Output output, ParseResult parsed, CancellationToken cancel)
     {
         var (progress, since) = (new ProgressLine(output), Stopwatch.StartNew());
-        var ignoredKinds = parsed.GetValue(_ignore)!;
+        var filter = new HealthFilter(parsed.GetValue(_ignore)!, parsed.GetValue(_ignoreBroker)!);
         await using var session = new ClientSession(_client.Target(parsed));
         while (true)
         {
-            var ignored = new IgnoredReplicas(
-                parsed.GetValue(_ignoreBroker)!, ignoredKinds.Contains(NodeTrouble.ReplicaLacksRoom));
-            var check = await HealthCheck.Run(session, ignored, cancel);
-            check.Problems.RemoveAll(problem => ignoredKinds.Contains(problem.Kind));
             var isLast = !(since.Elapsed.TotalSeconds < parsed.GetValue(_wait));
-
-            // Trials cost logins, so a wait runs them only when they decide its result.
-            if ((isLast || check.Problems.Count == 0) && !ignoredKinds.Contains(NodeTrouble.RestartBlocked))
-            {
-                check = await check.WithRestarts(cancel);
-            }
+            var check = await Check(session, filter, isLast, cancel);
             if (isLast || check.Problems.Count == 0)
             {
                 progress.Clear();
@@ -80,6 +70,20 @@ internal sealed class HealthCommand
         }
     }
 
+    private static async Task<HealthCheck> Check(
+        ClientSession session, HealthFilter filter, bool isLast, CancellationToken cancel)
+    {
+        try
+        {
+            return await session.Maintain(it => filter.Check(it, isLast), cancel);
+        }
+        catch (CommandException error)
+        {
+            // A client setting has limited the wait for a broker.
+            return HealthCheck.Unknown(error.Message);
+        }
+    }
+
     private static void Print(Output output, HealthCheck check, bool isJson)
     {
         var (summary, problems) = check;
@@ -88,17 +92,8 @@ internal sealed class HealthCommand
             output.WriteJsonObject(json =>
             {
                 json.WriteBoolean("healthy", problems.Count == 0);
-                json.WriteObjects("problems", problems, problem =>
-                {
-                    json.WriteString("kind", problem.Kind);
-                    json.WriteString("problem", problem.Words);
-                    json.WriteString("fix", problem.Fix);
-                });
-                json.WriteObjects("unchecked", check.Unchecked, part =>
-                {
-                    json.WriteNumber("node", part.Node);
-                    json.WriteString("reason", part.Words);
-                });
+                json.WriteProblems("problems", problems);
+                json.WriteUnchecked(check.Unchecked);
             });
         }
         else

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Node.Controller;
 
 namespace Testbed.Runner;
@@ -70,6 +71,24 @@ internal static class KafkaReleases
         return index >= 0 ? (short)(FirstLevel + index) : throw new CommandException(
             $"'{release}' is not a release; give one from {Names[0]} to {Names[^1]}, such as 4.0",
                 ExitCode.Usage);
+    }
+
+    /// <summary>
+    /// Says which release a finalized level needs, if the given release lacks it; otherwise null.
+    /// </summary>
+    public static string? Lack(Version release, FeatureDescription feature)
+    {
+        var first = feature switch
+        {
+            { Name: Features.MetadataVersion } => NameOf(feature.Name, feature.Finalized).Split('-')[0],
+            { Name: "share.version", Finalized: 1 } => "4.1",
+            { Name: "share.version", Finalized: 2 } => "4.4",
+            { Name: "streams.version", Finalized: 1 } => "4.2",
+            _ => "",
+        };
+        return Version.TryParse(first, out var needed) && needed > release
+            ? $"{feature.Name}={NameOf(feature.Name, feature.Finalized)} needs Kafka {first}"
+            : null;
     }
 
     /// <summary>Returns the levels of all features in a release, beginning with metadata.version.</summary>

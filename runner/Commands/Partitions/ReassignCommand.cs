@@ -5,6 +5,7 @@ using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Node.Maintenance;
 using Assignments = System.Collections.Generic.SortedDictionary<
     Testbed.Foundation.TopicPartition, Testbed.Runner.ReplicaList>;
 
@@ -23,7 +24,6 @@ internal sealed class ReassignCommand(
     private static readonly TimeSpan MetadataLag = TimeSpan.FromSeconds(2);
 
     private readonly Reassigner _reassigner = new(session, cancel);
-    private readonly ReassignmentThrottles _throttles = new(session, cancel);
     private readonly bool _isJson = parsed.GetValue(flags.Json);
 
     private ReplicaQueries Queries => _reassigner.Queries;
@@ -149,7 +149,8 @@ internal sealed class ReassignCommand(
         if (directoryRate is not null)
         {
             var brokers = targets.Values.SelectMany(static one => one.Placed, static (_, it) => it.Broker);
-            await _throttles.SetForDirectories(brokers.Distinct(), directoryRate.Value);
+            var (ids, limit) = (brokers.Distinct(), directoryRate.Value);
+            await session.Apply(it => new ReassignmentThrottles(it).SetForDirectories(ids, limit), cancel);
             Say($"The replica-alter-dir throttle limit was set to {directoryRate} B/s");
         }
     }
@@ -243,7 +244,7 @@ internal sealed class ReassignCommand(
             + $"{string.Join(',', brokers)}");
         Say($"Clearing topic-level throttles on topic{(topics.Count == 1 ? "" : "s")} "
             + $"{string.Join(',', topics)}");
-        await _throttles.Remove(brokers, topics);
+        await session.Apply(it => new ReassignmentThrottles(it).Remove(brokers, topics), cancel);
         parsed.Warn(await new MissingBrokers(session, cancel)
             .Warning("their throttles stay until you repeat --verify after their start"));
     }

@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Maintenance;
 using Testbed.Wire;
 using Assignments = System.Collections.Generic.SortedDictionary<
     Testbed.Foundation.TopicPartition, Testbed.Runner.ReplicaList>;
@@ -64,7 +65,7 @@ internal sealed class Reassigner(ClientSession session, CancellationToken cancel
         }
         var planned = ReplicaPlanner.Plan(
             [.. current.Values.Select(static one => one.Replicas)],
-            brokers.ToDictionary(static one => one.Id.Value, one => hasRacks ? one.Rack! : $"{one.Id}"));
+            new(brokers.ToDictionary(static one => one.Id.Value, one => hasRacks ? one.Rack! : $"{one.Id}")));
         return new(current.Keys.Zip(planned)
             .ToDictionary(static one => one.First, static one => new ReplicaList(one.Second)));
     }
@@ -82,10 +83,9 @@ internal sealed class Reassigner(ClientSession session, CancellationToken cancel
                 new(partition, [.. now.Union(target.Replicas)], [.. target.Replicas.Except(now)], []);
         }
         var available = (await Queries.Brokers()).Select(static one => one.Id.Value);
-        await new ReassignmentThrottles(session, cancel).Set(
-            [.. moves.Values.OrderBy(static move => move.Partition)],
-            available.Intersect(moves.Values.SelectMany(static move => move.Replicas)),
-            bytesPerSecond);
+        var brokers = available.Intersect(moves.Values.SelectMany(static move => move.Replicas));
+        var sorted = moves.Values.OrderBy(static move => move.Partition).ToList();
+        await session.Apply(it => new ReassignmentThrottles(it).Set(sorted, brokers, bytesPerSecond), cancel);
     }
 
     /// <summary>Returns the refusals. A null target cancels.</summary>

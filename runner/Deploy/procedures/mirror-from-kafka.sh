@@ -6,7 +6,7 @@ program=${MIRROR_MAKER:-${KAFKA_HOME:-}/bin/connect-mirror-maker.sh}
 [ -x "$program" ] || fail "$program cannot be run; set KAFKA_HOME to an installation of Kafka, or MIRROR_MAKER to its script" 2
 
 BOOTSTRAP_SERVER=$2
-replicas=$(brokers | head -n 3 | wc -l)
+replicas=$(tb brokers --json | grep -o '"id":[0-9]' | head -n 3 | wc -l)
 [ "$replicas" -gt 0 ] || fail "no broker of $2 is running"
 settings=$(mktemp)
 cat >"$settings" <<END

@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Net;
+using Testbed.Node.Maintenance;
 using Testbed.Wire;
 
 namespace Testbed.Runner;
@@ -70,6 +71,10 @@ internal sealed class ClientSession : IAsyncDisposable
 
     public bool IsOfControllers => _options.IsOfControllers;
 
+    private string? LoginFailure => _security is not null && _cluster!.LoginProblem is { } problem
+        ? $"logging in has failed: {problem.TrimEnd('.')}. Check --command-config."
+        : null;
+
     /// <summary>
     /// Runs an async function on the shard. Rethrows its <see cref="CommandException"/> to the caller.
     /// </summary>
@@ -86,6 +91,30 @@ internal sealed class ClientSession : IAsyncDisposable
         var error = await _shard.Completion;
         throw new InvalidOperationException("the client stopped before the operation completed", error);
     }
+
+    /// <summary>Runs a check or a procedure. Its stop becomes a <see cref="CommandException"/>.</summary>
+    public Task<T> Maintain<T>(Func<ClusterQueries, EngineTask<T>> work, CancellationToken cancel) => Run(
+        async cluster =>
+        {
+            try
+            {
+                return await work(new ClusterQueries(cluster) { Explain = it => Explain(it, cluster) });
+            }
+            catch (MaintenanceException error)
+            {
+                throw new CommandException(error.Message);
+            }
+        },
+        cancel);
+
+    /// <inheritdoc cref="Maintain"/>
+    public Task Apply(Func<ClusterQueries, EngineTask> work, CancellationToken cancel) => Maintain(
+        async queries =>
+        {
+            await work(queries);
+            return true;
+        },
+        cancel);
 
     /// <summary>Runs an admin query. Throws a <see cref="CommandException"/> if the query fails.</summary>
     public Task<T> Query<T>(Func<Admin, EngineTask<AdminResult<T>>> query, CancellationToken cancel)
@@ -192,6 +221,9 @@ internal sealed class ClientSession : IAsyncDisposable
         }
     }
 
+    private string Explain(AdminResult<object> failure, ClusterClient cluster) =>
+        LoginFailure ?? ClientErrors.Of(failure, cluster).Message;
+
     private async EngineTask<bool> FindBrokers(ClusterClient cluster) =>
         await cluster.FindBrokers(cluster.Shard.Now.PlusMs(_waitMs ?? QueryTimeoutMs))
             ? true
@@ -214,10 +246,7 @@ internal sealed class ClientSession : IAsyncDisposable
         }
         catch (CommandException error)
         {
-            result.SetException(_security is not null && _cluster!.LoginProblem is { } problem
-                ? new CommandException(
-                    $"logging in has failed: {problem.TrimEnd('.')}. Check --command-config.")
-                : error);
+            result.SetException(LoginFailure is { } words ? new CommandException(words) : error);
         }
     }
 }

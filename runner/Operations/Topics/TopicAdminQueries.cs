@@ -15,19 +15,8 @@ internal sealed class TopicAdminQueries(ClientSession session, CancellationToken
 {
     private const long QueryTimeoutMs = ClientSession.QueryTimeoutMs;
 
-    /// <summary>
-    /// Metadata names a broker whose only copy is offline as the leader, so that clients get its storage
-    /// error. The partition then has an empty ISR, or lists that replica as offline.
-    /// </summary>
-    public async Task<IReadOnlyList<TopicDescription>> List() =>
-    [
-        .. from topic in await session.Query(static admin => admin.ListTopics(QueryTimeoutMs), cancel)
-           let partitions = topic.Partitions.Select(WithTrueLeader)
-           select topic with { Partitions = [.. partitions] },
-    ];
-
-    internal static PartitionDescription WithTrueLeader(PartitionDescription it) =>
-        it.Isr.Count > 0 && !it.Offline.Contains(it.Leader.Value) ? it : it with { Leader = NodeId.None };
+    /// <summary>Returns all topics, with the leaders that can serve.</summary>
+    public Task<IReadOnlyList<TopicDescription>> List() => session.Maintain(static it => it.Topics(), cancel);
 
     /// <summary>Returns the named topic, or the topics that match now. Internal topics never match.</summary>
     public async Task<string[]> Matching(string text)

@@ -75,7 +75,7 @@ internal sealed class NodeMeters
         Gauge("testbed.metadata.lag", "Unapplied metadata records.", static it => it.Status.MetadataLag);
         Gauges("testbed.problem", "The number of problems of one kind.", static it =>
             NodeReading.ProblemKinds.Select(kind =>
-                Of(it.Problems.Where(one => one.Kind == kind).Sum(static one => one.Count), ("kind", kind))));
+                Of(it.Findings.Where(one => one.Kind == kind).Sum(static one => one.Count), ("kind", kind))));
         Gauges("testbed.trouble", "The problems of one replica, directory or keystore.", static it =>
             it.Status.Troubles.CountBy(static one => (one.Kind, one.Subject))
                 .Select(static one => Of(one.Value, ("kind", one.Key.Kind), ("subject", one.Key.Subject))));

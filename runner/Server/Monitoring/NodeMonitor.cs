@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using Testbed.Foundation;
 using Testbed.Net;
 using Testbed.Node.Controller;
+using Testbed.Node.Maintenance;
 using Testbed.Node.Requests.Monitoring;
 using Testbed.Node.Settings;
 using Testbed.Server;
@@ -132,13 +133,13 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
     public async Task Watch(NodeSettings settings, CancellationToken stop)
     {
         var logger = log.CreateLogger("node");
-        var (seen, told) = (new List<HealthProblem>(), new List<HealthProblem>());
+        var (seen, told) = (new List<ClusterProblem>(), new List<ClusterProblem>());
         var warned = new List<string>();
         using var timer = new PeriodicTimer(CheckPause);
         await using var stopping = stop.Register(timer.Dispose);
         while (await timer.WaitForNextTickAsync(CancellationToken.None))
         {
-            if (await Read(isComplete: false) is not { Problems: var now, Status.Image: var image })
+            if (await Read(isComplete: false) is not { Findings: var now, Status.Image: var image })
             {
                 continue;
             }

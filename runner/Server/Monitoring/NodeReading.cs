@@ -6,6 +6,7 @@ using Testbed.Foundation;
 using Testbed.Net;
 using Testbed.Node;
 using Testbed.Node.Controller;
+using Testbed.Node.Maintenance;
 using Testbed.Node.Requests;
 
 namespace Testbed.Runner.Monitoring;
@@ -48,7 +49,11 @@ public sealed record NodeReading(NodeStatus Status)
         field ??= [.. Status.Image.Topics.SelectMany(static it => it.Partitions)];
 
     public IReadOnlyList<HealthProblem> Problems =>
-        field ??= [.. ClusterHealth.Merged(Status.Troubles, "", OfMachine()), .. OfCluster()];
+        [.. Findings.Select(static it => new HealthProblem(it.Kind, it.Words, it.Fix))];
+
+    /// <summary>The problems with their facts.</summary>
+    internal IReadOnlyList<ClusterProblem> Findings =>
+        field ??= [.. HealthRules.Merged(Status.Troubles, Status.Id.Value, "", OfMachine()), .. OfCluster()];
 
     /// <summary>The reason why clients should use another node; null if there is none.</summary>
     public string? NotReady => Status.NotReady ?? (
@@ -65,7 +70,7 @@ public sealed record NodeReading(NodeStatus Status)
         init;
     }
 
-    private IEnumerable<HealthProblem> OfMachine()
+    private IEnumerable<ClusterProblem> OfMachine()
     {
         foreach (var disk in Disks)
         {
@@ -74,14 +79,14 @@ public sealed record NodeReading(NodeStatus Status)
                 var offline = NodeTrouble.OfOfflineDirectory(disk.Path, reason);
                 yield return new(offline.Kind, offline.Words, offline.Fix);
             }
-            if (ClusterHealth.OfSpace(disk.Path, disk.UsableBytes, disk.TotalBytes) is { } full)
+            if (HealthRules.OfSpace(disk.Path, disk.UsableBytes, disk.TotalBytes) is { } full)
             {
                 yield return full;
             }
         }
         if (Status.HasLostItsVote)
         {
-            yield return ClusterHealth.VoterReplaced(Status.Id);
+            yield return HealthRules.VoterReplaced(Status.Id);
         }
         if (LacksDescriptors)
         {
@@ -100,23 +105,23 @@ public sealed record NodeReading(NodeStatus Status)
         }
     }
 
-    private IEnumerable<HealthProblem> OfCluster()
+    private IEnumerable<ClusterProblem> OfCluster()
     {
-        HealthProblem[] alone = Status.Controller != NodeId.None || HasFailed ? [] :
+        ClusterProblem[] alone = Status.Controller != NodeId.None || HasFailed ? [] :
         [
             new("no-controller", "the node reaches no active controller, so its metadata may be outdated",
-                $"Check its network, and that {ClusterHealth.MajorityRuns}"),
+                $"Check its network, and that {HealthRules.MajorityRuns}"),
         ];
         var down = Status.Image.Brokers.Where(it => it.IsFenced && it.Id != Status.Id)
-            .Select(static it => ClusterHealth.BrokerDown(it.Id, it.Endpoints[0].Address));
+            .Select(static it => HealthRules.BrokerDown(it.Id, it.Endpoints[0].Address));
         var behind =
             from one in Own.UnderReplicated
             from replica in one.State.Replicas.Except(one.State.Isr).Except(one.State.AddingReplicas)
             where Status.Image.Broker(new NodeId(replica)) is { IsActive: true }
             group $"{one.Topic.Name}-{one.State.Index}" by replica into names
-            select new HealthProblem(
+            select new ClusterProblem(
                 "follower-behind",
-                $"broker {names.Key} runs, but is not in sync for {ClusterHealth.Named(names, NamesMax)}",
+                $"broker {names.Key} runs, but is not in sync for {HealthRules.Named(names, NamesMax)}",
                 "Check its disk, its network to this broker, and the replication throttles");
         return alone.Concat(down).Concat(behind);
     }

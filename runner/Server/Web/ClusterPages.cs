@@ -6,6 +6,7 @@ using System.Text.Unicode;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Maintenance;
 using Testbed.Node.Settings;
 using Testbed.Wire;
 
@@ -16,7 +17,7 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
 {
     public async Task Overview()
     {
-        var health = await HealthCheck.Run(session, call.Cancel);
+        var health = await session.Maintain(HealthCheck.Run, call.Cancel);
         var partitions = health.Topics.SelectMany(static it => it.Partitions).ToList();
         var denied = health.Problems.FindAll(static it => it.IsDenied);
         await call.Respond(new
@@ -43,7 +44,7 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
             static it => new Admin(it).DescribeQuorum(WebCall.TimeoutMs), call.Cancel);
         if (result.Value is not { } quorum)
         {
-            var problem = ClusterHealth.OfQuorum(result).Single();
+            var problem = HealthRules.OfQuorum(result).Single();
             throw new CommandException($"{problem.Words}. {problem.Fix}.") { Error = result.Error };
         }
         var end = quorum.Voters.Max(static it => it.LogEnd.Value);
@@ -58,7 +59,7 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
                 role = it.Id == quorum.Leader ? "leader" : index < quorum.Voters.Count ? "voter" : "observer",
                 lag = it.LogEnd == Offset.None ? (long?)null : end - it.LogEnd.Value,
                 it.LastCaughtUpMs,
-                isBehind = ClusterHealth.IsBehind(quorum, it),
+                isBehind = HealthRules.IsBehind(quorum, it),
             }),
         });
     }
@@ -161,7 +162,7 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
             it.TotalBytes,
             it.UsableBytes,
             problem = it.Error != ErrorCode.None ? "offline"
-                : ClusterHealth.OfSpace(it.Path, it.UsableBytes, it.TotalBytes) is null ? null
+                : HealthRules.OfSpace(it.Path, it.UsableBytes, it.TotalBytes) is null ? null
                 : "almost full",
             replicas = it.Replicas.Count,
             sizeBytes = it.Replicas.Sum(static one => one.SizeBytes),

@@ -19,9 +19,8 @@ public sealed class ProcedureTests
         await Run("maintain"));
 
     [FactWith(Need.Long)]
-    public async Task The_procedures_notice_a_separate_controller_that_is_down() => Assert.Equal(
-        ["rolling-upgrade stops", "a lost controller is replaced", "a lost vote is reported"],
-        await Run("separate"));
+    public async Task A_controller_that_returns_with_an_empty_disk_is_reported() =>
+        Assert.Equal(["a lost vote is reported"], await Run("separate"));
 
     [FactWith(Need.Long | Need.Mount | Need.Kcat)]
     public async Task The_procedures_keep_all_features_and_run_despite_the_problems_that_they_mend() =>

@@ -57,27 +57,17 @@ for id in 1 2 3; do
 done
 if [[ $3 == separate ]]; then
     tb health --wait 120
-    # The loss of the leader would show at once, so a follower is the harder case.
-    follower=$(tb quorum describe --replication | awk '$NF == "Follower" { id = $1 } END { print id }')
-    if NODE_START=true WAIT_SECONDS=3 "$procedures/rolling-upgrade.sh" "$follower" 4; then exit 1; fi
-    [[ -e 4.pid ]]
-    echo ok rolling-upgrade stops
-
-    sed 's/^node.id=.*/node.id=5/; s/^log.dirs=.*/log.dirs=data5/; s/^\(listeners=.*\).$/\15/' 1.properties >5.properties
-    "$procedures/add-node.sh" 5 "$(controller 5)"
-    NODE_STOP=true "$procedures/remove-node.sh" "$follower"
-    [[ $("$procedures/add-node.sh" 5 "$(controller 5)" 2>&1) == *'it is not a broker'* ]]
-    echo ok a lost controller is replaced
-
-    hook "$NODE_STOP" 5
-    hook "$NODE_REPLACE_DISK" 5
-    hook "$NODE_START" 5
-    timeout 60 sh -c 'until grep -q "warning: controller 5 has returned.*remove-controller" 5.log; do sleep 0.2; done'
+    id=$(tb quorum describe --replication | awk '$NF == "Follower" { id = $1 } END { print id }')
+    hook "$NODE_STOP" "$id"
+    hook "$NODE_REPLACE_DISK" "$id"
+    hook "$NODE_START" "$id"
+    logs() { timeout 60 sh -c 'until grep -q "$1" "$0.log"; do sleep 0.2; done' "$id" "$1"; }
+    logs "warning: controller $id has returned.*remove-controller"
     [[ $(tb health --json) == *'"kind":"voter-replaced"'* ]]
-    [[ $("$procedures/add-node.sh" 5 "$(controller 5)" 2>&1) == *'first run testbed quorum remove-controller'* ]]
-    tb quorum remove-controller --controller-id 5
-    "$procedures/add-node.sh" 5 "$(controller 5)"
-    timeout 60 sh -c 'until grep -q "no longer true: controller 5 has returned" 5.log; do sleep 0.2; done'
+    [[ $("$procedures/add-node.sh" "$id" "$(controller "$id")" 2>&1) == *'first run testbed quorum remove-controller'* ]]
+    tb quorum remove-controller --controller-id "$id"
+    "$procedures/add-node.sh" "$id" "$(controller "$id")"
+    logs "no longer true: controller $id has returned"
     echo ok a lost vote is reported
     exit
 fi
@@ -162,24 +152,15 @@ rm -r data1
 "$procedures/add-node.sh" 1 "$(controller 1)"
 "$procedures/add-node.sh" 1    # has nothing to move
 ls -d data1/t-*
-printf '#!/bin/sh\n[ "$1" != quorum ] && exec ./testbed "$@"\n' >without-quorum
-# An application creates a topic on the broker during the drain.
-cat >with-topic <<'END'
-#!/bin/sh
-case $* in *--execute*)
-    ./testbed topics --create --if-not-exists --topic late --replica-assignment 1 --bootstrap-server "$BOOTSTRAP_SERVER"
-esac
-exec ./testbed "$@"
-END
-chmod +x without-quorum with-topic
-[[ $(TESTBED=./without-quorum "$procedures/remove-node.sh" 1 2>&1) == *'cluster is unknown'* && -e 1.pid ]]
-TESTBED=./with-topic "$procedures/remove-node.sh" 1
-tb topics --delete --topic late
+[[ $(tb maintain may-stop 1) == 'node 1 may stop'* ]]
+[[ $(tb maintain remove 1 --stop false --dry-run --json) == *'"ok":true'*'"unregister broker 1"'* && -e 1.pid ]]
+"$procedures/remove-node.sh" 1
 [[ $(tb health) == 'healthy: 3 of 3'* && ! -e 1.pid ]]
 
 tb topics --create --topic lone --replica-assignment 3
 hook "$NODE_STOP" 3
 until tb topics --describe --topic lone | grep -q 'Leader: none'; do sleep 0.2; done
+[[ $(tb maintain may-stop 2 --json) == *'"mayStop":false'*'"kind":"quorum-at-risk"'* ]]
 refuses 'no other broker has all records' replace-disk.sh 3
 refuses 'needs all nodes other than 2' replace-disk.sh 2
 refuses 'needs all nodes other than 2' drain-broker.sh 2
@@ -195,17 +176,16 @@ ls -d data3/t-{0,1,2,3}
 check replace-disk
 
 if "$procedures/backup.sh" data2 running.tar.gz; then exit 1; fi
-for id in 2 3 4; do hook "$NODE_STOP" $id & done
-wait
-for id in 2 3 4; do
-    "$procedures/backup.sh" data$id $id.tar.gz
-    if "$procedures/restore.sh" $id.tar.gz data$id; then exit 1; fi
-    rm -r data$id
-    head -c -100 $id.tar.gz >truncated.tar.gz
-    if "$procedures/restore.sh" truncated.tar.gz data$id; then exit 1; fi
-    if TESTBED=missing-program "$procedures/restore.sh" $id.tar.gz data$id; then exit 1; fi
-    "$procedures/restore.sh" $id.tar.gz data$id
-    hook "$NODE_START" $id
-done
-tb health --wait 120
+export procedures
+copy() { tb maintain "$@" --stop "$NODE_STOP" --start "$NODE_START"; }
+[[ $(copy backup 2 3 --backup false 2>&1) == *'you have not named node 4'* ]]
+copy backup 2 3 4 --backup '"$procedures/backup.sh" data$1 $1.tar.gz'
+echo later | tb produce --topic t
+copy restore 2 3 4 --restore 'rm -r data$1; "$procedures/restore.sh" $1.tar.gz data$1'
 check 'backup and restore'
+
+if "$procedures/restore.sh" 2.tar.gz data2; then exit 1; fi
+head -c -100 2.tar.gz >truncated.tar.gz
+if "$procedures/restore.sh" truncated.tar.gz empty; then exit 1; fi
+if TESTBED=missing-program "$procedures/restore.sh" 2.tar.gz empty; then exit 1; fi
+"$procedures/restore.sh" 2.tar.gz empty

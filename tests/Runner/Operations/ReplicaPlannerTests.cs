@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Testbed.Runner;
+using Testbed.Node.Maintenance;
 using Xunit;
 
 namespace Testbed.Tests.Runner;
@@ -55,6 +55,6 @@ public sealed class ReplicaPlannerTests
         }
     }
 
-    private static Dictionary<int, string> Racks(int brokers, int racks) =>
-        Enumerable.Range(0, brokers).ToDictionary(one => one, one => $"rack-{one % racks}");
+    private static SortedDictionary<int, string> Racks(int brokers, int racks) =>
+        new(Enumerable.Range(0, brokers).ToDictionary(one => one, one => $"rack-{one % racks}"));
 }

@@ -1,5 +1,6 @@
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Maintenance;
 using Testbed.Runner;
 using Xunit;
 
@@ -12,8 +13,8 @@ public sealed class OutageAdviceTests
     {
         var led = new PartitionDescription(0, default, new NodeId(1), [1, 2], [1]);
 
-        Assert.Equal(NodeId.None, TopicAdminQueries.WithTrueLeader(led with { Offline = [1] }).Leader);
-        Assert.Equal(led.Leader, TopicAdminQueries.WithTrueLeader(led with { Offline = [2] }).Leader);
+        Assert.Equal(NodeId.None, ClusterQueries.WithTrueLeader(led with { Offline = [1] }).Leader);
+        Assert.Equal(led.Leader, ClusterQueries.WithTrueLeader(led with { Offline = [2] }).Leader);
     }
 
     [Theory]

@@ -20,6 +20,7 @@ internal sealed class NodeCheckups(NodeContext node, bool asksVoters)
 {
     public const long DurationMaxMs = RestartTrial.DurationMaxMs + TrialLogins.TimeoutMs;
     public const string Unsupported = "it runs Kafka or an earlier release";
+    public const string Unreachable = "cannot ask it";
     public const string Everything = "its problems and its restart";
 
     public static bool AreWanted(DescribeQuorumRequest request) => request.CheckedNodes.Count > 0;
@@ -78,7 +79,7 @@ internal sealed class NodeCheckups(NodeContext node, bool asksVoters)
         }
         var reason = outcome.HasResponse
             ? Unsupported
-            : $"broker {node.Settings.NodeId} cannot ask it: {NodeConnections.FailureOf(outcome)}";
+            : $"broker {node.Settings.NodeId} {Unreachable}: {NodeConnections.FailureOf(outcome)}";
         return new() { NodeId = voter.Value, Unchecked = [$"{Everything}, because {reason}"] };
     }
 

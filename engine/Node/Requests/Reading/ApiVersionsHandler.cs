@@ -105,7 +105,7 @@ public sealed class ApiVersionsHandler(NodeContext node, ServedApis served) : IR
 
     private void AddFeatures(ApiVersionsResponse response, short version, short metadataVersionMax)
     {
-        foreach (var feature in Features.Supported)
+        foreach (var feature in node.FeatureRanges)
         {
             if (version >= FirstVersionWithZeroLevels || feature.Lowest > 0)
             {

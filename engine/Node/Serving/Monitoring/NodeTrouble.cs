@@ -32,6 +32,7 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
     public const string RestartBlocked = "restart-blocked";
 
     public const string MakeRoom = "Lower the retention of topics, move replicas away, or enlarge the disk";
+    public const string CheckDisks = "Check the broker's disks and its log";
 
     /// <summary>The other node that a trial login has failed at; otherwise None.</summary>
     public NodeId Peer { get; init; } = NodeId.None;

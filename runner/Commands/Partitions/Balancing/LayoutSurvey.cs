@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Maintenance;
 using Testbed.Wire;
 using StoredCopies = System.Linq.ILookup<
     Testbed.Foundation.TopicPartition, (int Broker, string Path, Testbed.Client.StoredReplica Replica)>;
@@ -53,7 +54,7 @@ internal sealed record LayoutSurvey(
             IsOffline = directory.Error != ErrorCode.None,
             IsCordoned = broker.Cordoned.Contains(directory.Path),
             RoomBytes = directory.UsableBytes
-                - ((directory.TotalBytes ?? 0) / 100 * ClusterHealth.UsablePercentMin)
+                - ((directory.TotalBytes ?? 0) / 100 * HealthRules.UsablePercentMin)
                 - lacking.Where(one => one.Path is null || one.Path == directory.Path)
                     .Sum(static one => Math.Max(0, one.SizeBytes)),
         };

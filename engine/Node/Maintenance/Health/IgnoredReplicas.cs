@@ -5,7 +5,7 @@ using Testbed.Foundation;
 using Testbed.Node.Requests;
 using Testbed.Wire.Messages;
 
-namespace Testbed.Runner;
+namespace Testbed.Node.Maintenance;
 
 /// <summary>
 /// The replicas that one health check leaves out. A procedure must not wait for a replica that only this

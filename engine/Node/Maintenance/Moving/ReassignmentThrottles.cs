@@ -1,14 +1,13 @@
 using System.Collections.Generic;
 using System.Linq;
-using System.Threading;
-using System.Threading.Tasks;
 using Testbed.Client;
+using Testbed.Foundation;
 using Testbed.Wire;
 
-namespace Testbed.Runner;
+namespace Testbed.Node.Maintenance;
 
 /// <summary>Sets and removes the settings that limit the bandwidth of reassignments (KIP-73).</summary>
-internal sealed class ReassignmentThrottles(ClientSession session, CancellationToken cancel)
+internal sealed class ReassignmentThrottles(ClusterQueries queries)
 {
     private const string LeaderRate = "leader.replication.throttled.rate";
     private const string FollowerRate = "follower.replication.throttled.rate";
@@ -16,10 +15,13 @@ internal sealed class ReassignmentThrottles(ClientSession session, CancellationT
     private const string Leaders = "leader.replication.throttled.replicas";
     private const string Followers = "follower.replication.throttled.replicas";
 
+    public static bool AreSet(ConfigDescription topic) =>
+        topic.Entries.Any(static it => it is { Name: Leaders or Followers, IsDefault: false });
+
     /// <summary>
     /// Throttles the present replicas of each move as senders, and the new ones as receivers.
     /// </summary>
-    public async Task Set(
+    public async EngineTask Set(
         IReadOnlyList<ReassignmentDescription> moves, IEnumerable<int> brokers, long bytesPerSecond)
     {
         foreach (var topic in moves.GroupBy(static move => move.Partition.Topic))
@@ -32,10 +34,10 @@ internal sealed class ReassignmentThrottles(ClientSession session, CancellationT
         await Alter(brokers, [new(LeaderRate, $"{bytesPerSecond}"), new(FollowerRate, $"{bytesPerSecond}")]);
     }
 
-    public Task SetForDirectories(IEnumerable<int> brokers, long bytesPerSecond) =>
+    public EngineTask SetForDirectories(IEnumerable<int> brokers, long bytesPerSecond) =>
         Alter(brokers, [new(DirectoryRate, $"{bytesPerSecond}")]);
 
-    public async Task Remove(IEnumerable<int> brokers, IEnumerable<string> topics)
+    public async EngineTask Remove(IEnumerable<int> brokers, IEnumerable<string> topics)
     {
         await Alter(brokers, [new(LeaderRate, null), new(FollowerRate, null), new(DirectoryRate, null)]);
         foreach (var topic in topics)
@@ -47,7 +49,7 @@ internal sealed class ReassignmentThrottles(ClientSession session, CancellationT
     private static IEnumerable<string> Names(ReassignmentDescription move, IEnumerable<int> brokers) =>
         brokers.Order().Select(broker => $"{move.Partition.Partition}:{broker}");
 
-    private async Task Alter(IEnumerable<int> brokers, AlterConfigOp[] changes)
+    private async EngineTask Alter(IEnumerable<int> brokers, AlterConfigOp[] changes)
     {
         foreach (var broker in brokers)
         {
@@ -55,15 +57,18 @@ internal sealed class ReassignmentThrottles(ClientSession session, CancellationT
         }
     }
 
-    private async Task Alter(ConfigResourceKind kind, string name, AlterConfigOp[] changes)
+    private async EngineTask Alter(ConfigResourceKind kind, string name, AlterConfigOp[] changes)
     {
-        var outcome = await session.Query(
-            admin => admin.AlterConfigs(kind, name, changes, ClientSession.ChangeTimeoutMs), cancel);
-        if (outcome.Error != ErrorCode.None)
+        var result = await queries.Admin.AlterConfigs(kind, name, changes, ClusterQueries.ChangeTimeoutMs);
+        var outcome = queries.Require(result);
+
+        // A topic may have been deleted meanwhile.
+        if (outcome.Error is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition))
         {
-            throw new CommandException(
+            throw new MaintenanceException(
+                StopCause.Refused,
                 $"the throttle of {(kind == ConfigResourceKind.Topic ? "topic" : "broker")} {name} cannot be "
-                    + $"changed: {ClientErrors.Words(outcome.Error, outcome.Message)}");
+                    + $"changed: {queries.WordsOf(outcome.Error, outcome.Message)}");
         }
     }
 }

@@ -2,23 +2,26 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Runner;
+namespace Testbed.Node.Maintenance;
 
 /// <summary>
 /// Spreads the replicas of partitions evenly over brokers. A replica stays where it is unless its broker is
 /// not wanted, its rack is used too often, or its broker has too many. Each partition spans as many racks as
 /// it can.
 /// </summary>
-public sealed class ReplicaPlanner
+internal sealed class ReplicaPlanner
 {
-    private readonly IReadOnlyDictionary<int, string> _racks;
+    private readonly SortedDictionary<int, string> _racks;
     private readonly int _rackCount;
-    private readonly SortedDictionary<int, int> _counts;    // replicas by broker
+    private readonly SortedDictionary<int, int> _counts = [];    // replicas by broker
 
-    private ReplicaPlanner(IReadOnlyDictionary<int, string> racks)
+    private ReplicaPlanner(SortedDictionary<int, string> racks)
     {
         (_racks, _rackCount) = (racks, racks.Values.Distinct().Count());
-        _counts = new(racks.Keys.ToDictionary(static broker => broker, static _ => 0));
+        foreach (var broker in racks.Keys)
+        {
+            _counts[broker] = 0;
+        }
     }
 
     /// <summary>Returns the new replicas of each partition, preferred leader first.</summary>
@@ -27,7 +30,7 @@ public sealed class ReplicaPlanner
     /// </param>
     /// <param name="racks">The wanted brokers with their racks.</param>
     public static IReadOnlyList<IReadOnlyList<int>> Plan(
-        IReadOnlyList<IReadOnlyList<int>> current, IReadOnlyDictionary<int, string> racks)
+        IReadOnlyList<IReadOnlyList<int>> current, SortedDictionary<int, string> racks)
     {
         var planner = new ReplicaPlanner(racks);
         var planned = current.Select(planner.Keep).ToList();

@@ -1,0 +1,22 @@
+using System.Collections.Generic;
+using Testbed.Foundation;
+
+namespace Testbed.Node.Maintenance;
+
+/// <summary>The answer to the question whether a node may stop now, and will come back.</summary>
+internal sealed class StopVerdict
+{
+    /// <summary>The reasons to wait. Without any, the node may stop.</summary>
+    public List<ClusterProblem> Obstacles { get; } = [];
+
+    /// <summary>The harm of the stop that no waiting can avoid.</summary>
+    public List<ClusterProblem> Warnings { get; } = [];
+
+    public List<UncheckedPart> Unchecked { get; } = [];
+
+    /// <summary>Whether the warnings say that the cluster has no controller during the stop.</summary>
+    public bool GivesUpQuorum { get; set; }
+
+    /// <summary>The partitions that the warnings name. The verdict promises to keep all others.</summary>
+    public SortedSet<TopicPartition> GivenUp { get; } = [];
+}

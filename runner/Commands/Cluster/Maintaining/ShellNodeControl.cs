@@ -1,0 +1,45 @@
+using System.Collections.Generic;
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Threading.Tasks;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Node.Maintenance;
+
+namespace Testbed.Runner.Commands;
+
+/// <summary>Runs the operator's shell commands, each with the node's id as $1.</summary>
+internal sealed class ShellNodeControl(
+    ClientSession session, ClusterClient cluster, IReadOnlyDictionary<NodeAction, string> commands)
+    : INodeControl
+{
+    /// <summary>
+    /// A command keeps the terminal, as ssh and sudo need. Its output must not mix with JSON.
+    /// </summary>
+    private const string Launch = """exec sh -c "$0" hook "$1" >&2""";
+
+    public EngineOp<string?> Run(NodeAction action, int node)
+    {
+        var ended = new EngineOp<string?>(cluster.Shard);
+        _ = Task.Run(async () =>
+        {
+            var failure = await Run(commands[action], node);
+            session.Post(_ => ended.Complete(failure));
+        });
+        return ended;
+    }
+
+    private static async Task<string?> Run(string command, int node)
+    {
+        try
+        {
+            using var shell = Process.Start("sh", ["-c", Launch, command, $"{node}"]);
+            await shell.WaitForExitAsync();
+            return shell.ExitCode == 0 ? null : $"this command has failed for node {node}: {command}";
+        }
+        catch (Win32Exception error)
+        {
+            return $"the commands for the nodes need sh on the PATH ({error.Message})";
+        }
+    }
+}
