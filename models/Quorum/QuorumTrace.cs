@@ -197,6 +197,17 @@ public sealed class QuorumTrace
     public BrokenPromise? OnRestartedEmpty(NodeId id, Offset end) =>
         (end > Node(id).Log.CommonEnd(Committed) ? OnSnapshotLoaded(id, end) : null) ?? OnRestarted(id, end);
 
+    /// <summary>
+    /// The node has got an empty disk. Its earlier votes and reports still count, so it must not contradict
+    /// them, and no committed entry may be lost.
+    /// </summary>
+    internal void OnDiskReplaced(NodeId id)
+    {
+        var node = Node(id);
+        _epochs[node.Epoch].Report(node);
+        (node.Log, node.Flushed, node.Epoch) = (QuorumModelLog.Empty, Offset.Zero, new LeaderEpoch(0));
+    }
+
     private List<TracedNode> VotersIn(QuorumModelLog log) =>
         _changes.FindLast(change => log.HasEndOf(change.Log)).Voters ?? _firstVoters;
 

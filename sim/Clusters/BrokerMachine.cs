@@ -5,6 +5,7 @@ using System.Globalization;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
+using Testbed.Node.Controller;
 using Testbed.Node.Settings;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Oracles;
@@ -67,6 +68,12 @@ internal sealed class BrokerMachine : IWork, IFaultMachine
     /// <summary>The disks of log.dirs.</summary>
     public IEnumerable<SimDisk> LogDisks => Node.Disks.Where(static disk => !disk.HasOnlyMetadata);
 
+    /// <summary>Whether a procedure has replaced its disks.</summary>
+    public bool HasNewDisks { get; set; }
+
+    /// <summary>Whether its next process is an <see cref="OlderRelease"/>.</summary>
+    public bool HasOlderRelease { get; set; }
+
     public bool IsBroker => _own.IsBroker;
 
     /// <summary>The node's process; null while it is down or starting.</summary>
@@ -115,12 +122,15 @@ internal sealed class BrokerMachine : IWork, IFaultMachine
     private async EngineTask Run(IShard shard)
     {
         _startedWith = new(_properties);
-        var tokens = _cluster.Plan.Security is null ? null : new SimTokens(shard);
+        Node.RestartBlock.End(_world.Now);
+        var tokens = Plan.Security is null ? null : new SimTokens(shard) { Block = Node.RestartBlock };
         var settings = Settings();
         var node = new Testbed.Node.Node(shard, settings, tokens)
         {
             Store = StoreUrl.Of(settings.Values) is null ? null : _world.Store.Connect(Node.Shard!),
+            FeatureRanges = HasOlderRelease ? OlderRelease.Ranges : Features.Supported,
         };
+        node.Restart.Source = _ => NextStarts.Of(this, _own, settings, shard);
         _watcher = new MetadataWatcher(node.Metadata, Node.Id, _cluster);
         node.Metadata.Watch(_watcher);
         _cluster.Oracles.Audit?.Watch(Node, node, new Dictionary<string, string>(_properties));

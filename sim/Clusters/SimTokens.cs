@@ -14,6 +14,11 @@ internal sealed class SimTokens(IShard shard) : ISecurityProvider, IKerberosProv
 {
     private const long LifetimeMs = 86_400_000;
 
+    /// <summary>The machine whose credentials can expire; null for a copy.</summary>
+    public RestartBlock? Block { get; init; }
+
+    private bool IsStale => Block?.HasStaleCredentials == true;
+
     public ITlsLayer TlsOf(ListenerSecurity listener) =>
         throw new InvariantException($"listener {listener.Name} uses TLS, which is not simulated");
 
@@ -22,10 +27,10 @@ internal sealed class SimTokens(IShard shard) : ISecurityProvider, IKerberosProv
             ? new TokenVerdict(user, shard.WallMs + LifetimeMs, null)
             : TokenVerdict.Rejected("the simulator has not issued the token");
 
-    public string? TokenFor(ListenerSecurity listener) => SimUsers.Token(SimUsers.Node);
+    public string? TokenFor(ListenerSecurity listener) => SimUsers.Token(SimUsers.Node, IsStale ? 1 : 0);
 
     public TicketSource TicketsFor(ListenerSecurity listener) =>
-        SimKdc.TicketsOf(SimUsers.Node, isValid: true);
+        (own, host) => SimKdc.TicketsOf(SimUsers.Node, isValid: !IsStale)(own, host);
 
     public EngineOp<KerberosResult> CheckTicket(IShard shard, ListenerSecurity listener, byte[] token) =>
         SimKdc.Check(shard, token);

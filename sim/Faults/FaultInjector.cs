@@ -63,6 +63,11 @@ public sealed class FaultInjector
     /// <summary>The faults whose nodes stay down until <see cref="ReturnLost"/>.</summary>
     internal List<LostNode> Lost { get; } = [];
 
+    /// <summary>
+    /// The nodes that an operator has stopped. They stay down until the operator starts them.
+    /// </summary>
+    internal SortedSet<int> Held { get; } = [];
+
     /// <summary>The begun faults whose event, message or disk operation has not come.</summary>
     internal IReadOnlyList<Fault> Waiting => _waiting;
 
@@ -245,7 +250,8 @@ public sealed class FaultInjector
 
     internal void Start(SimNode machine)
     {
-        if (machine.Shard is null && !Lost.Exists(it => it.Node == machine.Id.Value))
+        if (machine.Shard is null && !Held.Contains(machine.Id.Value)
+            && !Lost.Exists(it => it.Node == machine.Id.Value))
         {
             World.Restart(machine.Id);
         }

@@ -68,6 +68,7 @@ public static class FaultKinds
         new(RestoredBackup.Named, typeof(RestoredBackup), 0, RestoredBackup.Draw) { IsOfFeature = true },
         new(CopiedNode.Named, typeof(CopiedNode), 0, CopiedNode.Draw) { IsOfFeature = true },
         new(ClonedCluster.Named, typeof(ClonedCluster), 0, ClonedCluster.Draw) { IsOfFeature = true },
+        new(BlockedRestart.Named, typeof(BlockedRestart), 0, BlockedRestart.Draw) { IsOfFeature = true },
         new(RefusedProduce.Named, typeof(RefusedProduce), 0, RefusedProduce.Draw) { IsForServices = true },
         new(AtCall.Named, typeof(AtCall), 0, AtCall.Draw) { IsForServices = true },
         new(HeldThread.Named, typeof(HeldThread), 0, HeldThread.Draw) { IsForServices = true },

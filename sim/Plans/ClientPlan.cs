@@ -26,6 +26,8 @@ namespace Testbed.Sim.Plans;
 [JsonDerivedType(typeof(ChurnerPlan), "churner")]
 [JsonDerivedType(typeof(ClusterAdminPlan), "cluster-admin")]
 [JsonDerivedType(typeof(QuorumAdminPlan), "quorum-admin")]
+[JsonDerivedType(typeof(MaintainerPlan), "maintainer")]
+[JsonDerivedType(typeof(HealthWatcherPlan), "health-watcher")]
 [JsonDerivedType(typeof(StaleLeaderPlan), "stale-leader")]
 [JsonDerivedType(typeof(StrangerPlan), "stranger")]
 [JsonDerivedType(typeof(TransactionalProducerPlan), "transactional-producer")]

@@ -114,7 +114,7 @@ public sealed record Plan
     ];
 
     /// <summary>Whether the plan may slow the cluster down in any way, so that no delay is wrong.</summary>
-    internal bool IsHostile => IsStrict && !IsPaced;
+    internal bool IsHostile => (IsStrict && !IsPaced) || Clients.Any(static it => it is MaintainerPlan);
 
     /// <summary>The voters with which the metadata quorum starts.</summary>
     internal IReadOnlyList<NodeId> FirstVoters =>

@@ -46,6 +46,7 @@ internal static class PlanCheck
         .. PlanKnobs.Problems(plan),
         .. HighOffsets.Problems(plan),
         .. plan.Clients.OfType<SharePlan>().SelectMany(client => client.Problems(plan)),
+        .. plan.Clients.OfType<MaintainerPlan>().SelectMany(client => client.Problems(plan)),
         .. plan.Clients.OfType<ChurnerPlan>().SelectMany(client => client.Problems(plan)),
         .. plan.Clients.OfType<ReconfigurerPlan>().SelectMany(static client => client.Problems()),
     ];

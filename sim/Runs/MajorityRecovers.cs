@@ -20,6 +20,9 @@ internal sealed class MajorityRecovers(Cluster cluster, List<int> lost)
     // Clients may still write, so a leader must commit only what it had at the first look.
     private readonly Dictionary<(Uuid Topic, int Index, LeaderEpoch Epoch), Offset> _ends = [];
 
+    private string Situation =>
+        lost.Count > 0 ? $"without node {string.Join(" and ", lost)}" : "although the damage is elsewhere";
+
     /// <summary>Returns the violation that remains if nothing changes any more, or null.</summary>
     public BrokenPromise? Unfinished()
     {
@@ -31,7 +34,7 @@ internal sealed class MajorityRecovers(Cluster cluster, List<int> lost)
         var problems = cluster.Machines.Select(it => OfNode(it, image))
             .Concat(image.Topics.SelectMany(static it => it.Partitions, OfPartition));
         return problems.OfType<string>().FirstOrDefault() is { } problem
-            ? new BrokenPromise(PromiseId, $"without node {string.Join(" and ", lost)}, {problem}")
+            ? new BrokenPromise(PromiseId, $"{Situation}, {problem}")
             : null;
     }
 
@@ -57,9 +60,19 @@ internal sealed class MajorityRecovers(Cluster cluster, List<int> lost)
             : null;
     }
 
+    /// <summary>Damage to another log can also take the directory of a sound one offline.</summary>
+    private bool IsDamaged(TopicImage topic, PartitionImage partition) =>
+        cluster.World.Damage.ExcuseFor(new TopicPartition(topic.Name, partition.Index)) != Excuse.None
+        || partition.Replicas.Select(cluster.Machine).Any(it => cluster.World.Damage.HasAnyOf(it.Node)
+            && it.Running?.Directories.Any(static directory => directory.IsOffline) == true);
+
     private string? OfPartition(TopicImage topic, PartitionImage partition)
     {
         var name = $"{topic.Name}-{partition.Index}";
+        if (IsDamaged(topic, partition))
+        {
+            return null;
+        }
         if (partition.Leader == NodeId.None)
         {
             return partition.Isr.Concat(partition.Elr).Except(lost).Any() ? $"{name} has no leader" : null;

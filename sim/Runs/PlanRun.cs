@@ -25,6 +25,7 @@ public sealed class PlanRun : IPlanRun
     private readonly OracleSet _oracles;
     private readonly Cluster _cluster;
     private readonly ClientPrograms _programs;
+    private readonly MaintenanceStage _maintenance;
     private readonly ExploringQueue? _queue;    // null unless the plan reorders events
     private Instant _until = Instant.Never;
 
@@ -87,6 +88,8 @@ public sealed class PlanRun : IPlanRun
             RestoreBackup = new BackupReturn(_cluster, _programs).Restore,
             CopyMachines = (originals, isClone) => new MachineCopies(_cluster, originals, isClone),
         };
+        _maintenance = new MaintenanceStage(_cluster, Faults);
+        Expected.IsInMaintenance = () => _maintenance.Unfinished() is not null;
         (_cluster.Damaged, _cluster.LossExceeded) = (OnDamaged, RelaxChecks);
     }
 
@@ -128,7 +131,7 @@ public sealed class PlanRun : IPlanRun
         }
         foreach (var client in _plan.Clients)
         {
-            World.AddNode(new NodeId(client.Id), shard => _programs.Start(client, shard));
+            World.AddNode(new NodeId(client.Id), shard => Start(client, shard));
         }
         Faults.Schedule(_plan.Faults);
         World.Promises.Count([WorldPromises.Assertion, WorldPromises.NoException, WorldPromises.TimeGoesOn]);
@@ -141,9 +144,18 @@ public sealed class PlanRun : IPlanRun
         if (World.RunUntil(Instant.Min(end, _until)) && end < _until)
         {
             Heal();
-            ReadBack((Faults.Lost.Count > 0 ? AwaitMajority() : end).PlusMs(_plan.ConvergeMs));
+            end = Faults.Lost.Count > 0 ? AwaitMajority() : end;
+            ReadBack(AwaitProcedures(end).PlusMs(_plan.ConvergeMs));
         }
         return World.Report();
+    }
+
+    private void Start(ClientPlan client, IShard shard)
+    {
+        if (!_maintenance.TryStart(client, () => _programs.Open(shard)))
+        {
+            _programs.Start(client, shard);
+        }
     }
 
     private void Heal()
@@ -162,11 +174,41 @@ public sealed class PlanRun : IPlanRun
         var deadline = World.Now.PlusMs(_plan.ConvergeMs);
         World.Promises.Count(MajorityRecovers.PromiseId, ExcuseForRecovery);
         Await(rest.Unfinished, () => deadline);
+        if (_maintenance.Unfinished() is null)
+        {
+            AwaitHealth(() => _maintenance.Health.Begin(Faults.Lost.ConvertAll(static it => it.Node)));
+        }
         if (World.Violation is null && World.Now < _until)
         {
             Faults.ReturnLost();
+            _maintenance.OnDisturbed();
         }
         return World.Now;
+    }
+
+    /// <summary>
+    /// Runs until the operators have done their tasks. Returns when the last disturbance ended.
+    /// </summary>
+    private Instant AwaitProcedures(Instant healedAt)
+    {
+        const int ConvergencesMax = 4;    // a procedure may be killed, and wait for another
+        if (_maintenance.Unfinished() is null)
+        {
+            return healedAt;
+        }
+        Await(_maintenance.Unfinished, () => healedAt.PlusMs(ConvergencesMax * _plan.ConvergeMs));
+        return World.Now;
+    }
+
+    private void AwaitHealth(Action begin)
+    {
+        const long QuietMsMax = 90_000;    // a check waits for lost nodes, and a failed login counts for 30 s
+        if (MustRecover && World.Violation is null && World.Now < _until)
+        {
+            var deadline = World.Now.PlusMs(QuietMsMax);
+            begin();
+            Await(() => _maintenance.Health.Untruth, () => deadline);
+        }
     }
 
     /// <summary>
@@ -219,11 +261,13 @@ public sealed class PlanRun : IPlanRun
         deadline = AwaitTiers(deadline);
         AwaitReplicas(deadline);
         AwaitLeftovers(deadline);
+        AwaitUndamaged(deadline);
         if (World.Violation is null && World.Now < _until)
         {
             _oracles.OnRest();
             Expected.Judge();
             NothingLeaks.Check(_cluster);
+            _maintenance.Trials?.Run(AwaitHealth);
         }
     }
 
@@ -276,7 +320,7 @@ public sealed class PlanRun : IPlanRun
     }
 
     /// <summary>Runs until a check that is too expensive for each event finds nothing.</summary>
-    private void Await(Func<BrokenPromise?> unfinished, Func<Instant> deadline)
+    private void Await(Func<BrokenPromise?> unfinished, Func<Instant> deadline, bool isPromised = false)
     {
         const long LookEveryMs = 100;
         while (World.Violation is null && World.Now < _until && unfinished() is { } broken)
@@ -285,7 +329,7 @@ public sealed class PlanRun : IPlanRun
             {
                 World.RunUntil(Instant.Min(World.Now.PlusMs(LookEveryMs), _until));
             }
-            else if (MustRecover)
+            else if (MustRecover || isPromised)
             {
                 World.Fail(broken, NodeId.None);
             }
@@ -316,6 +360,19 @@ public sealed class PlanRun : IPlanRun
             Await(settles.Leftover, () => deadline);
             AwaitReplicas(deadline);
         }
+    }
+
+    /// <summary>Damage excuses only the damaged logs, and the nodes that it keeps from starting.</summary>
+    private void AwaitUndamaged(Instant deadline)
+    {
+        if (MustRecover || !World.Promises.Judges(MajorityRecovers.PromiseId, World.Damage.ExcuseForMetadata))
+        {
+            return;
+        }
+        var stuck = _cluster.Machines.FindAll(it => it.Running is null && World.Damage.HasAnyOf(it.Node));
+        var rest = new MajorityRecovers(_cluster, stuck.ConvertAll(static it => it.Node.Id.Value));
+        var mayLackQuorum = stuck.Exists(it => _cluster.Controllers.Contains(it.Node.Id));
+        Await(() => mayLackQuorum ? null : rest.Unfinished(), () => deadline, isPromised: true);
     }
 
     private bool IsCaughtUp(int client) =>

@@ -72,6 +72,9 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
         ? RawProgram(Context(shard), topic.Name).ReadBack()
         : HistoryPrograms.ReadBack(Context(shard), cluster.Plan, topic);
 
+    /// <summary>Returns the connections of an operator whose program the run has.</summary>
+    public ClientContext Open(IShard shard) => Context(shard);
+
     public void StartStoreOperator(RestoredBackup fault, IShard shard) =>
         _ = new StoreOperatorProgram(Context(shard), fault).Run();
 

@@ -141,7 +141,8 @@ public sealed class ExpectedState
     /// Whether the topic always has just one replica, so that deleted records exist nowhere else.
     /// </summary>
     internal bool HasOneCopy(TopicPlan topic) => topic.Replicas == 1
-        && !_plan.Clients.Any(client => client is ReassignerPlan && client.Topic == topic.Name);
+        && !_plan.Clients.Any(
+            client => client is MaintainerPlan || (client is ReassignerPlan && client.Topic == topic.Name));
 
     internal bool IsSingleNode => _plan.Nodes.Count == 1;
 
@@ -255,11 +256,15 @@ public sealed class ExpectedState
         return true;
     }
 
+    /// <summary>Whether a procedure may still stop nodes.</summary>
+    internal Func<bool> IsInMaintenance { get; set; } = static () => false;
+
     /// <summary>
-    /// Whether all brokers are running and have applied the metadata log up to the same offset.
+    /// Whether all brokers are running for good, and have applied the metadata log up to the same offset.
     /// </summary>
     internal bool IsAgreed =>
-        Brokers is [{ View.MetadataEnd: var end }, ..]
+        !IsInMaintenance()
+        && Brokers is [{ View.MetadataEnd: var end }, ..]
         && Brokers.TrueForAll(broker => broker.View?.MetadataEnd == end);
 
     private List<SimNode> Brokers => field ??=

@@ -21,7 +21,7 @@ public sealed class DamageLedger
     private readonly List<SimDisk> _unreliable = [];
 
     /// <summary>Whether any disk in the simulation is damaged.</summary>
-    public bool IsAny => _disks.Count > 0;
+    public bool IsAny { get; private set; }
 
     /// <summary>Whether some node's copy of the metadata log or its vote may be damaged.</summary>
     internal bool IsInMetadata => IsAny && _partitions.Contains(new TopicPartition(MetadataQuorum.Topic, 0));
@@ -54,11 +54,19 @@ public sealed class DamageLedger
             _partitions.UnionWith(PartitionsOn(disk));
             _unreliable.Add(disk);
         }
+        IsAny = true;
         var key = (disk.Node.Value, disk.Name);
         var known = _disks.GetValueOrDefault(key);
         var bits = known.Bits + (kind == DamageKind.OneBit ? 1 : 0);
         _disks[key] = (now, bits, known.Forgets || kind == DamageKind.Anything);
     }
+
+    /// <summary>
+    /// Call when a procedure has given a node an empty disk. The procedure promises that the cluster loses
+    /// nothing, so only the checks of this disk's own files are excused.
+    /// </summary>
+    internal void AddReplaced(SimDisk disk, Instant now) =>
+        _disks[(disk.Node.Value, disk.Name)] = (now, 0, true);
 
     /// <summary>Call when a replica's files are copied, and with them any damage that they have.</summary>
     internal void OnCopied(SimDisk source, SimDisk target)
@@ -91,7 +99,7 @@ public sealed class DamageLedger
 
     internal Excuse ExcuseFor(SimDisk disk) => Excuse.Damage.If(Has(disk));
 
-    internal Excuse ExcuseFor(SimNode node) => Excuse.Damage.If(IsAny && HasAnyOf(node));
+    internal Excuse ExcuseFor(SimNode node) => Excuse.Damage.If(_disks.Count > 0 && HasAnyOf(node));
 
     /// <summary>Damaged metadata excuses each partition, because its leader epochs may repeat.</summary>
     internal Excuse ExcuseFor(TopicPartition partition) =>

@@ -23,6 +23,7 @@ internal static class EngineAreas
         ("streams", ["Node/Groups/Streams"]),
         ("groups", ["Node/Groups", "Node/Coordinators", "Node/Requests/Groups"]),
         ("transactions", ["Node/Transactions", "Node/Requests/Transactions", "Log/Producers"]),
+        ("maintenance", ["Node/Maintenance"]),
         ("recovery", ["Log/Recovery", "Log/Checkpoints"]),
         ("compaction", ["Log/Cleaning", "Log/Swapping"]),
         (Tools, [

@@ -33,7 +33,8 @@ internal static class PlantedBugs
         .. PlantedWaitBugs.All,
         .. PlantedTransactionBugs.All, .. PlantedSecurityBugs.All, .. PlantedRequestBugs.All,
         .. PlantedShardBugs.All, .. PlantedRegistryBugs.All,
-        .. PlantedStrictBugs.All, .. PlantedAdminBugs.All,
+        .. PlantedStrictBugs.All, .. PlantedAdminBugs.All, .. PlantedOperatorBugs.All,
+        .. PlantedProcedureBugs.All,
     ];
 
     private static IReadOnlyList<PlantedBug> OfBroker { get; } =

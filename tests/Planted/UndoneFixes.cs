@@ -47,6 +47,32 @@ internal static class UndoneFixes
         new("batch-above-segment-bytes-accepted", ["settings"], [
             new("engine/Node/Requests/Producing/BatchAppender.cs", "sizeBytes > limit", "sizeBytes < 0"),
         ]),
+
+        // A procedure plans from the replicas of a move that has just ended, and so raises their number.
+        new("plan-from-an-ended-move", ["V9"], [
+            new(
+                "engine/Node/Maintenance/Procedures/ReplicaSpreader.cs",
+                "targets, ClusterQueries.ChangeTimeoutMs, mayChangeFactor: false",
+                "targets, ClusterQueries.ChangeTimeoutMs"),
+        ]),
+
+        // In a clone, a broker that was unregistered registers at once, and fetches from the original.
+        new("unregistered-broker-of-a-clone", ["K18"], [
+            new(
+                "engine/Node/Controller/Brokers/BrokerRegistration.cs",
+                "image.PartitionsOn(new NodeId(request.BrokerId)).Any();",
+                "false;"),
+        ]),
+
+        // A broker writes its next mark into a store that has just gone back in time, and notices nothing.
+        new("new-mark-hides-an-outdated-store", ["V8"], [
+            new("engine/Node/Tiers/MarkFolder.cs", "!_listed.Contains(previous) &&", "previous is null &&"),
+        ]),
+
+        // A new replica counts as one that has lost records, because a deleted topic had the same name.
+        new("recovery-point-of-a-deleted-topic", ["needless-repair"], [
+            new("engine/Node/Placement/PartitionOpener.cs", "savedEnd > Offset.Zero &&", "false &&"),
+        ]),
     ];
 
     /// <summary>Bugs of the simulator, with which it blames a correct broker.</summary>
@@ -186,6 +212,11 @@ internal static class UndoneFixes
         // The throttled cleaner goes on with a log that has gone offline, and the other logs wait.
         new("cleaner-busy-with-an-offline-log", ["upkeep"], [
             new("engine/Log/PartitionLog.cs", "Compaction.Stop();", ""),
+        ]),
+
+        // A power cut takes the marker of an aborted transaction whose batches compaction has removed.
+        new("marker-lost-in-a-crash", ["producer-state"], [
+            new("sim/Oracles/Audit/LogAudit.cs", "log.EndOffset < past.AppendedEnd", "past is null"),
         ]),
 
         // Restored files have no modification time, so retention deletes them at once.

@@ -17,6 +17,7 @@ internal sealed class LoginsAreChecked(World world, Plan plan, AccessVersions ve
 {
     public const string PromiseId = "A1";
 
+    private const long LoginMsMax = 10_000;
     private const double ClockError = 1.002;    // twice the largest drift of a clock
 
     // By salt and password, because deriving a key takes milliseconds.
@@ -32,7 +33,8 @@ internal sealed class LoginsAreChecked(World world, Plan plan, AccessVersions ve
             Fail(node, $"a login at {lost.Server} has failed although the KDC has answered: {lost.Problem}");
         }
         if (happened is LoginFailed { Server.Port: NodeProperties.Port, IsTemporary: false } failed
-            && !world.Damage.IsInMetadata && !IsTenant(node))
+            && !world.Damage.IsInMetadata && !IsTenant(node)
+            && !world.Node(node).RestartBlock.HadStaleCredentials(LoginMsMax, time))
         {
             Fail(node, $"{failed.Server} refused the right password of a super user: {failed.Problem}");
         }

@@ -92,6 +92,10 @@ internal sealed class LogAudit(World world, Predicate<string> reportsDeletions)
                 break;
             case LogOpened log:
                 _repairs.OnOpened(node);
+                if (PastOf(node, log.Partition) is var past && log.EndOffset < past.AppendedEnd)
+                {
+                    past.TruncatedEndMax = Offset.Max(past.TruncatedEndMax, log.EndOffset);
+                }
                 OnRebuilt(node, log.Partition, log.EndOffset);
                 break;
             case PartitionOpened opened:

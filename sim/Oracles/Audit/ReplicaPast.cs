@@ -17,7 +17,7 @@ internal sealed class ReplicaPast
     /// <summary>Segments below this offset may have been written by compaction.</summary>
     public Offset RewrittenEnd { get; set; }
 
-    /// <summary>The highest offset to which the log was truncated.</summary>
+    /// <summary>The highest offset to which a truncation or a crash has cut the log.</summary>
     public Offset TruncatedEndMax { get; set; }
 
     /// <summary>The shortest idle time after which the replica could forget a producer.</summary>
@@ -29,8 +29,14 @@ internal sealed class ReplicaPast
     /// <summary>The highest segment.jitter.ms that the replica has had.</summary>
     public long JitterMsMax { get; set; }
 
-    public void OnAppended(in BatchAppended batch, AppendTerms terms) =>
+    /// <summary>The end of the latest appended batch.</summary>
+    public Offset AppendedEnd { get; private set; }
+
+    public void OnAppended(in BatchAppended batch, AppendTerms terms)
+    {
         _appends[(batch.BaseOffset, batch.Crc)] = terms;
+        AppendedEnd = batch.EndOffset;
+    }
 
     /// <summary>Returns null for a batch that this replica's compaction has changed.</summary>
     public AppendTerms? TermsOf(DiskBatch batch) =>

@@ -122,6 +122,16 @@ internal static class ReplicationPromiseRows
         PromiseRow.Oracle("V6", "A cluster recovers while a minority stays down.", "MajorityRecovers"),
         PromiseRow.Oracle(
             "V7", "Without a fault, no node reports an obstacle to its restart.", "RestartTrialCalls"),
+        PromiseRow.Oracle(
+            "V8",
+            "In a quiet cluster, health names the nodes that are down, and nothing else.",
+            "HealthIsTrue"),
+        PromiseRow.Oracle(
+            "V9",
+            "A procedure stops no node that the quorum or a partition needs, unless it has warned of that.",
+            "StopsKeepPromises"),
+        PromiseRow.Oracle(
+            "V10", "A procedure does its work and ends, or stops with a true cause.", "ProceduresEnd"),
         PromiseRow.Oracle("E1", "Each error response has a cause.", "ErrorsHaveCauses, LeadersTakeRecords"),
         PromiseRow.Oracle(
             "E2", "Each closed connection and each timeout has a cause.", "ConnectionsStayOpen"),

@@ -34,6 +34,11 @@ public sealed class QuorumSteps(IEnumerable<NodeId> voters) : IOracle
         {
             _trace.OnVotersAppended(node, appended.Voters.Voters.Select(static voter => voter.Key.Node));
         }
+        else if (happened is DisksReplaced)
+        {
+            _trace.OnDiskReplaced(node);
+            _starts.Remove(node.Value);
+        }
         else if (happened is NodeCrashed && _leader == node)
         {
             _isLeading = false;

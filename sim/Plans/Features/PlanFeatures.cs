@@ -147,6 +147,12 @@ internal static class PlanFeatures
         {
             Marks = [new("client.restart-judged", 1_000), new("client.restart-blocked", 1_000)],
         },
+        new("maintenance", OneIn: 8, MaintenanceDraw.AddTo)
+        {
+            BrokersMin = MaintenanceDraw.BrokersMin,
+            Marks = MaintenanceDraw.Marks,
+        },
+        new("health", OneIn: 2, HealthDraw.AddTo) { Marks = HealthDraw.Marks },
         new(EventBudget, OneIn: 1, static (plan, _) => plan with { EventsMax = EventsMax }),
     ];
 

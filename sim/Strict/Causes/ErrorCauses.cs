@@ -58,6 +58,8 @@ internal static class ErrorCauses
             or ErrorCode.NotController or ErrorCode.IneligibleReplica => ErrorCause.Fault,
         // A voter admits one process of another voter, which matters only after that voter's restart.
         _ when IdRefusals.IsRefusal(error) && HasRestarted(call) => ErrorCause.Fault,
+        // A leader addresses a voter by its old directory until that voter is replaced.
+        ErrorCode.InvalidVoterKey when call.Server.HasNewDisks => ErrorCause.Protocol,
         // A new controller asks each bootstrap server for the leader, also itself.
         ErrorCode.InvalidRequest when call.Sender == call.Node => ErrorCause.Fault,
 

@@ -28,13 +28,25 @@ internal static class FeatureDecisions
         var updates = request.FeatureUpdates;
         var version = updates.Find(static it => it.Feature == Features.MetadataVersion)?.MaxVersionLevel
             ?? step.Before.FeatureLevel(Features.MetadataVersion);
-        var isValid = updates.TrueForAll(it => IsValid(it, step.Before.FeatureLevel(it.Feature), version));
+        var isValid = updates.TrueForAll(it => IsValid(it, step.Before.FeatureLevel(it.Feature), version))
+            && updates.TrueForAll(it => IsKnownToAll(it, step));
         var isMade = step.Expect(response.ErrorCode, (!isValid, ErrorCode.InvalidUpdateVersion));
         step.Require(
             isMade && !request.ValidateOnly
                 ? updates.TrueForAll(it => step.After.FeatureLevel(it.Feature) == it.MaxVersionLevel)
                 : !step.HasRecords,
             "all levels must change, or none");
+    }
+
+    /// <summary>Fenced brokers count too, because they must be able to return.</summary>
+    private static bool IsKnownToAll(UpdateFeaturesRequestFeatureUpdateKey update, JudgedStep step)
+    {
+        var ofBrokers = step.Before.Brokers.SelectMany(static it => it.SupportedFeatures)
+            .Select(static it => (it.Name, it.Highest));
+        var ofControllers = step.Before.Controllers.SelectMany(static it => it.Features)
+            .Select(static it => (it.Name, Highest: it.MaxSupportedVersion));
+        return ofBrokers.Concat(ofControllers)
+            .All(it => it.Name != update.Feature || it.Highest >= update.MaxVersionLevel);
     }
 
     private static bool IsValid(UpdateFeaturesRequestFeatureUpdateKey update, short current, short version)

@@ -57,8 +57,8 @@ internal sealed class VotersAreAsked(Cluster cluster, Disturbances disturbances)
             foreach (var change in IsFormattedDynamic ? changes : changes.Append(Upgrade))
             {
                 _doneAt[change] = time;
-                Require(
-                    _asked.Contains(change), node, $"the leader {change}, for which no operator has asked");
+                var isAsked = _asked.Contains(change) || IsAutomatic(change);
+                Require(isAsked, node, $"the leader {change}, for which no operator has asked");
             }
         }
     }
@@ -123,6 +123,12 @@ internal sealed class VotersAreAsked(Cluster cluster, Disturbances disturbances)
             Topics: [{ TopicName: MetadataQuorum.Topic, Partitions: [{ PartitionIndex: 0 }] }],
         }
         && !call.Errors.Contains(ErrorCode.ClusterAuthorizationFailed);
+
+    /// <summary>A controller that joins by itself first removes the voter of its earlier directory.</summary>
+    private bool IsAutomatic(string change) => cluster.Machines
+        .Where(static it => it.Setting("controller.quorum.auto.join.enable") == "true")
+        .Any(it => change == $"adds voter {it.Node.Id}"
+            || (change == $"removes voter {it.Node.Id}" && it.HasNewDisks));
 
     private bool FitsVoters(ServedCall call, IResponse response)
     {

@@ -107,6 +107,8 @@ public sealed class SimNode : IWork
     /// <summary>The number of active faults that make the node refuse new connections.</summary>
     public int ConnectRefusals { get; set; }
 
+    internal RestartBlock RestartBlock { get; } = new();
+
     /// <summary>An upper bound of all times that the wall clock has shown so far.</summary>
     public long WallMsMax => WallMs - WallOffsetMs + _wallOffsetMsMax;
 

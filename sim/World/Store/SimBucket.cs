@@ -34,6 +34,9 @@ internal sealed class SimBucket
     public void ReplaceWith(SimBucket other) =>
         (_objects, _uploads, _uploadCount) = (other._objects, other._uploads, other._uploadCount);
 
+    /// <summary>Returns a copy of the objects, without unfinished uploads.</summary>
+    public SimBucket Copy() => new() { _objects = new(_objects, StringComparer.Ordinal) };
+
     public StoreResult Put(string key, byte[] content)
     {
         _objects[key] = content;

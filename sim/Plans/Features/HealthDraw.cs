@@ -1,0 +1,43 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Sim.Faults;
+using Testbed.Sim.Runs;
+
+namespace Testbed.Sim.Plans;
+
+/// <summary>Adds the operator who runs `testbed health`.</summary>
+internal static class HealthDraw
+{
+    private const int Watcher = 622;
+
+    public static RequiredMark[] Marks =>
+    [
+        new("health-passed", 500), new("health-failed", 500), new("health-named-block", 500),
+        new("store-rolled-back", 1_000), new("quorum-ended", 500),
+    ];
+
+    public static Plan AddTo(Plan plan, Prng random)
+    {
+        var watcher = new HealthWatcherPlan { Id = Watcher, Topic = plan.Topics[0].Name, PauseMsMax = 3_000 };
+        if (Blockable(plan) is [_, ..] nodes && random.Chance(1, 2))
+        {
+            var node = nodes[random.Below(nodes.Count)];
+            watcher = watcher with { BlockedNode = node, Blocker = BlockerOf(plan, random) };
+        }
+        return CanAsk(plan) ? plan with { Clients = [.. plan.Clients, watcher] } : plan;
+    }
+
+    /// <summary>A node at its limit of connections rightly refuses a trial, and damage may last.</summary>
+    public static bool CanAsk(Plan plan) => plan.Promises == PromiseScope.All && !plan.Nodes
+        .SelectMany(static it => it.Settings.Keys)
+        .Any(static it => it.Contains("max.connection", StringComparison.Ordinal));
+
+    /// <summary>Returns the nodes that must log in at another controller.</summary>
+    public static List<int> Blockable(Plan plan) =>
+        [.. plan.Nodes.Select(static it => it.Id).Where(id => plan.Controllers.Any(it => it.Value != id))];
+
+    public static RestartBlocker BlockerOf(Plan plan, Prng random) =>
+        plan.Security is null || !random.Chance(3, 4) ? RestartBlocker.Address : RestartBlocker.Credentials;
+}

@@ -1,0 +1,97 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Sim.Plans;
+
+/// <summary>
+/// An operator who runs the procedures of `testbed maintain`, one after another. After a stop or an
+/// interruption, the operator runs the same procedure again. The plan's topic has no effect.
+/// </summary>
+internal sealed record MaintainerPlan : OperatorPlan
+{
+    /// <summary>When the first procedure begins.</summary>
+    public long AtMs { get; init; }
+
+    public IReadOnlyList<MaintenanceTask> Tasks { get; init; } = [];
+
+    /// <summary>
+    /// The operator's process is killed soon after these actions, counted from 1 over all runs.
+    /// </summary>
+    public IReadOnlyList<int> KilledAfter { get; init; } = [];
+
+    /// <summary>
+    /// If true, it is also killed once within milliseconds after a procedure's last action.
+    /// </summary>
+    public bool IsKilledAtEnd { get; init; }
+
+    /// <summary>If true, the command that stops a node fails for one that it has already stopped.</summary>
+    public bool StopsOnlyOnce { get; init; }
+
+    /// <summary>
+    /// If true, the node of the first task dies just before it, and only the operator starts it.
+    /// </summary>
+    public bool FindsNodeDead { get; init; }
+
+    /// <summary>If true, somebody creates and deletes topics at the procedures' steps.</summary>
+    public bool HasNeighbour { get; init; }
+
+    public IEnumerable<string> Problems(Plan plan)
+    {
+        foreach (var task in Tasks)
+        {
+            if (task.Nodes.Count == 0 || (task.Nodes.Count > 1 && task.HasOneNode)
+                || task.Nodes.Any(id => plan.Nodes.All(node => node.Id != id)))
+            {
+                yield return $"clients: {Id}: the task {task.Name} has the wrong nodes.";
+            }
+        }
+    }
+}
+
+/// <summary>One procedure, and the nodes for which it runs.</summary>
+internal sealed record MaintenanceTask(MaintenanceKind Procedure, IReadOnlyList<int> Nodes)
+{
+    internal string Name => JsonNamingPolicy.KebabCaseLower.ConvertName($"{Procedure}");
+
+    internal bool HasOneNode => Procedure
+        is MaintenanceKind.Drain or MaintenanceKind.Remove
+        or MaintenanceKind.Add or MaintenanceKind.ReplaceDisk;
+
+    internal bool StopsAll => Procedure is MaintenanceKind.Backup or MaintenanceKind.Restore;
+}
+
+/// <summary>The procedures of a simulated operator.</summary>
+[JsonConverter(typeof(KebabCase<MaintenanceKind>))]
+internal enum MaintenanceKind
+{
+    Restart,
+    Drain,
+
+    /// <summary>The operator then adds the node again, because a run ends with all its nodes.</summary>
+    Remove,
+
+    Add,
+    ReplaceDisk,
+    Backup,
+
+    /// <summary>The backup is that of this moment, so no record may be lost.</summary>
+    Restore,
+
+    /// <summary>A restart that installs a release which lacks share.version 2.</summary>
+    Downgrade,
+
+    /// <summary>Asks for share.version 2. The nodes have no effect.</summary>
+    RaiseLevel,
+}
+
+/// <summary>An operator who runs `testbed health` during the faults, and when they have ended.</summary>
+internal sealed record HealthWatcherPlan : OperatorPlan
+{
+    /// <summary>A node whose restart is blocked after the run, until the check has named it.</summary>
+    public int? BlockedNode { get; init; }
+
+    public RestartBlocker Blocker { get; init; }
+}
