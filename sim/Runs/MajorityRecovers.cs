@@ -20,15 +20,19 @@ internal sealed class MajorityRecovers(Cluster cluster, List<int> lost)
     // Clients may still write, so a leader must commit only what it had at the first look.
     private readonly Dictionary<(Uuid Topic, int Index, LeaderEpoch Epoch), Offset> _ends = [];
 
+    /// <summary>A quorum on unformatted disks needs all voters until it has formed.</summary>
+    public bool NeedsAllVoters =>
+        cluster.Plan.FirstVoters.Any(id => !lost.Contains(id.Value) && IsNewcomer(id));
+
     private string Situation =>
         lost.Count > 0 ? $"without node {string.Join(" and ", lost)}" : "although the damage is elsewhere";
 
     /// <summary>Returns the violation that remains if nothing changes any more, or null.</summary>
     public BrokenPromise? Unfinished()
     {
-        if (cluster.Plan.FirstVoters.Any(id => !lost.Contains(id.Value) && IsNewcomer(id)))
+        if (NeedsAllVoters)
         {
-            return null;    // a quorum on unformatted disks needs all voters until it has formed
+            return null;
         }
         var image = cluster.NewestMetadata;
         var problems = cluster.Machines.Select(it => OfNode(it, image))

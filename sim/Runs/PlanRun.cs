@@ -174,7 +174,7 @@ public sealed class PlanRun : IPlanRun
         var deadline = World.Now.PlusMs(_plan.ConvergeMs);
         World.Promises.Count(MajorityRecovers.PromiseId, ExcuseForRecovery);
         Await(rest.Unfinished, () => deadline);
-        if (_maintenance.Unfinished() is null)
+        if (_maintenance.Unfinished() is null && !rest.NeedsAllVoters)
         {
             AwaitHealth(() => _maintenance.Health.Begin(Faults.Lost.ConvertAll(static it => it.Node)));
         }

@@ -69,6 +69,11 @@ internal static class UndoneFixes
             new("engine/Node/Tiers/MarkFolder.cs", "!_listed.Contains(previous) &&", "previous is null &&"),
         ]),
 
+        // A clone starts while its original's controller is down, and fetches from it after its return.
+        new("clone-follows-a-returning-original", ["K18"], [
+            new("engine/Node/Quorum/MetadataQuorum.cs", "_peers.Avoid(Voters);", ""),
+        ]),
+
         // A new replica counts as one that has lost records, because a deleted topic had the same name.
         new("recovery-point-of-a-deleted-topic", ["needless-repair"], [
             new("engine/Node/Placement/PartitionOpener.cs", "savedEnd > Offset.Zero &&", "false &&"),

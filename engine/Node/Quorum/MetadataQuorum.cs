@@ -313,6 +313,10 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
         IsHeldBack = true;
         _shard.Trace.Mark("quorum-held-back");
         await guard.AwaitQuorum(Voters);
+        if (guard.AreStoredSilent)
+        {
+            _peers.Avoid(Voters);
+        }
         IsHeldBack = false;
         TakePart();
     }

@@ -1,8 +1,10 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
+using Testbed.Node.Controller;
 using Testbed.Node.Maintenance;
 using Testbed.Node.Requests;
 using Testbed.Sim.Plans;
@@ -22,7 +24,7 @@ internal sealed class HealthIsTrue(MaintenanceStage stage, Cluster cluster)
     private const string KeyMapBytes = "log.cleaner.dedupe.buffer.size";
     private const long PauseMs = 500;
 
-    private readonly HashSet<int> _restarted = [];
+    private readonly HealthAdvice _advice = new(stage, cluster);
     private ClientContext? _client;
     private int _round;
 
@@ -44,8 +46,8 @@ internal sealed class HealthIsTrue(MaintenanceStage stage, Cluster cluster)
             ? null
             : "health does not say that the object store is an outdated copy");
 
-    public void BeginWithoutQuorum() =>
-        Begin(static check => check.Problems.Count > 0 ? null : "health passes, but no controller runs");
+    public void BeginWithoutQuorum() => Begin(static check =>
+        check.Problems.Exists(static it => it.IsUnknown) ? null : "health does not miss the quorum");
 
     private void Begin(Func<HealthCheck, string?> judge)
     {
@@ -81,9 +83,14 @@ internal sealed class HealthIsTrue(MaintenanceStage stage, Cluster cluster)
             return $"health does not say that node {missed} is down";
         }
 
-        var invented = check.Problems.Find(it => !IsOfSmallKeyMap(it) && !IsOfLostNodes(it, down));
-        FollowAdvice(invented);
-        return invented is null ? null : $"in a quiet cluster, health says: {invented.Words}";
+        var invented = check.Problems.Find(
+            it => !IsOfSmallKeyMap(it) && !IsOfLostNodes(it, down) && !IsOfDeadLetters(it, down));
+        if (invented is null)
+        {
+            return null;
+        }
+        _advice.Follow(invented, new Admin(_client!.Cluster));
+        return $"in a quiet cluster, health says: {invented.Words}";
     }
 
     /// <summary>A lost node explains the trouble of partitions, and a login that fails at it.</summary>
@@ -91,20 +98,10 @@ internal sealed class HealthIsTrue(MaintenanceStage stage, Cluster cluster)
         !problem.IsUnknown && down.Count > 0
         && (problem.Node is not { } node || down.Contains(node) || down.Contains(problem.Peer ?? -1));
 
-    /// <summary>
-    /// An error of a disk can stop a task until the next start. One restart must repair that.
-    /// </summary>
-    private void FollowAdvice(ClusterProblem? problem)
-    {
-        if (problem is { Kind: NodeTrouble.TaskStopped, Node: { } node }
-            && problem.Fix.Contains("restart", StringComparison.OrdinalIgnoreCase)
-            && cluster.Machine(node).Node.HasHurtDisk && _restarted.Add(node))
-        {
-            stage.Machines.Begin(NodeAction.Stop, node, Start);
-        }
-
-        void Start() => stage.Machines.Begin(NodeAction.Start, problem.Node!.Value, stage.OnDisturbed);
-    }
+    /// <summary>A plan may turn dead letters off while a group wants them, or lose their node.</summary>
+    private bool IsOfDeadLetters(ClusterProblem problem, List<int> down) =>
+        problem.Kind == NodeTrouble.DeadLettersBlocked
+        && (down.Count > 0 || cluster.NewestMetadata.FeatureLevel(Features.ShareVersion) < 2);
 
     /// <summary>A plan may set a map for compaction that cannot hold the keys of one batch.</summary>
     private bool IsOfSmallKeyMap(ClusterProblem problem) =>

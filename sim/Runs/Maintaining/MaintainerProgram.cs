@@ -143,7 +143,7 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
             MaintenanceKind.Downgrade => procedures.Restart(task.Nodes, upgrades: true, new("4.3", Lack)),
             MaintenanceKind.RaiseLevel => RaiseLevel(queries.Admin),
             MaintenanceKind.Backup => procedures.Backup(task.Nodes),
-            MaintenanceKind.Restore => procedures.Restore(task.Nodes),
+            MaintenanceKind.Restore => procedures.Restore(task.Nodes, isDown: Shell.Stopped.Count > 0),
             MaintenanceKind.Drain => procedures.Drain(node),
             MaintenanceKind.Remove => procedures.Remove(node),
             MaintenanceKind.Add => procedures.Add(node, stage.ListenerOf(node), onlyJoins: false),

@@ -149,7 +149,8 @@ ls -d data4/t-*
 check remove-node
 
 rm -r data1
-"$procedures/add-node.sh" 1 "$(controller 1)"
+tb configs --alter --broker 2 --add-config leader.replication.throttled.rate=7
+[[ $("$procedures/add-node.sh" 1 "$(controller 1)" 2>&1) == *'throttled.rate=7. This'*'is complete'* ]]
 "$procedures/add-node.sh" 1    # has nothing to move
 ls -d data1/t-*
 [[ $(tb maintain may-stop 1) == 'node 1 may stop'* ]]
@@ -182,6 +183,9 @@ copy() { tb maintain "$@" --stop "$NODE_STOP" --start "$NODE_START"; }
 copy backup 2 3 4 --backup '"$procedures/backup.sh" data$1 $1.tar.gz'
 echo later | tb produce --topic t
 copy restore 2 3 4 --restore 'rm -r data$1; "$procedures/restore.sh" $1.tar.gz data$1'
+[[ $(tb configs --describe --entity-type clients) != *backup* ]]
+[[ $(tb maintain restart 2 --stop '' --start true 2>&1) == *'--stop is empty'* ]]
+[[ $(tb maintain restart 2 --stop 'kill $PPID' --start true --json) == *'still be stopped: 2'*'"interrupted"'* ]]
 check 'backup and restore'
 
 if "$procedures/restore.sh" 2.tar.gz data2; then exit 1; fi

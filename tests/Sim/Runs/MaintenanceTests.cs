@@ -21,6 +21,7 @@ public sealed class MaintenanceTests
     [InlineData("Remove", new[] { Controller }, 4)]
     [InlineData("ReplaceDisk", new[] { Controller }, 6)]
     [InlineData("Backup", new[] { 1, 2, 3, 4, 5, 6 }, 18)]
+    [InlineData("Restore", new[] { 1, 2, 3, 4, 5, 6 }, 18)]
     public void A_procedure_continues_after_a_kill_at_each_step(string kind, int[] nodes, int stepCount)
     {
         var task = new MaintenanceTask(Enum.Parse<MaintenanceKind>(kind), nodes);

@@ -31,7 +31,24 @@ internal sealed class ReassignmentThrottles(ClusterQueries queries)
             await Alter(ConfigResourceKind.Topic, topic.Key,
                 [new(Leaders, string.Join(',', senders)), new(Followers, string.Join(',', receivers))]);
         }
-        await Alter(brokers, [new(LeaderRate, $"{bytesPerSecond}"), new(FollowerRate, $"{bytesPerSecond}")]);
+        await SetRates(brokers, bytesPerSecond);
+    }
+
+    public EngineTask SetRates(IEnumerable<int> brokers, long bytesPerSecond) =>
+        Alter(brokers, [new(LeaderRate, $"{bytesPerSecond}"), new(FollowerRate, $"{bytesPerSecond}")]);
+
+    /// <summary>Returns the broker's own rates that differ from this one, each as name=value.</summary>
+    public async EngineTask<List<string>> OtherRates(int broker, long bytesPerSecond)
+    {
+        var kind = ConfigResourceKind.Broker;
+        var result = await queries.Admin.DescribeConfigs(kind, [$"{broker}"], ClusterQueries.TimeoutMs);
+        return
+        [
+            .. from entry in (result.Value ?? []).SelectMany(static it => it.Entries)
+               where entry is { Name: LeaderRate or FollowerRate or DirectoryRate, IsDefault: false }
+               where entry.Value != $"{bytesPerSecond}"
+               select $"{entry.Name}={entry.Value}",
+        ];
     }
 
     public EngineTask SetForDirectories(IEnumerable<int> brokers, long bytesPerSecond) =>

@@ -16,9 +16,13 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
 {
     public const string Unlisted = "the cluster does not answer, so make sure that you have named all nodes";
 
+    private const string BackupName = "backup";
     private const long SilenceMs = 3_000;
 
-    private string Name => copy == NodeAction.Backup ? "backup" : "restore";
+    /// <summary>True if the operator confirms that a silent cluster is down, and not elsewhere.</summary>
+    public bool MayBeDown { get; init; }
+
+    private string Name => copy == NodeAction.Backup ? BackupName : "restore";
 
     public async EngineTask Run(IReadOnlyList<int> nodes)
     {
@@ -48,9 +52,12 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
         {
             return await health.Look();
         }
-        catch (MaintenanceException) when (run.Queries.Client.LoginProblem is null)
+        catch (MaintenanceException error) when (run.Queries.Client.LoginProblem is null)
         {
-            return null;
+            const string Advice = "If it is down, and you have named all nodes, add --cluster-is-down";
+            return MayBeDown
+                ? null
+                : throw new MaintenanceException(error.Cause, $"{error.Message.TrimEnd('.')}. {Advice}");
         }
     }
 
@@ -65,6 +72,10 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
                     StopCause.NodeLeftOut, $"a {Name} needs all nodes, and you have not named node {node}");
             }
             run.Note($"node {node} is down, and is not restored. Never start it from its old directories");
+        }
+        foreach (var node in nodes.Where(id => !now.IsMember(id)))
+        {
+            run.Note($"the running cluster has no node {node}");
         }
     }
 
@@ -86,6 +97,7 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
         catch (MaintenanceException error) when (copy == NodeAction.Backup)
         {
             await StartAll(nodes);
+            await health.UntilRestored();
             throw new MaintenanceException(
                 error.Cause, $"the backup is incomplete, and the nodes run again: {error.Message}");
         }
@@ -96,6 +108,17 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
         }
         await StartAll(nodes);
         await health.UntilRestored();
+        await ForgetCopiedClaims();
+    }
+
+    /// <summary>The restored metadata has the claim under which the backup was made.</summary>
+    private async EngineTask ForgetCopiedClaims()
+    {
+        var entries = copy == NodeAction.Backup || run.IsPretending ? [] : await run.Ask(run.Claims.Read);
+        foreach (var entry in entries.Where(static it => it.Procedure == BackupName))
+        {
+            await run.Claims.Remove(entry);
+        }
     }
 
     private async EngineTask<string?> Answering() => (await run.Queries.Admin.DescribeCluster(SilenceMs)).IsOk

@@ -44,8 +44,8 @@ internal sealed class Procedures
         new DiskProcedure(_run, _health, _steps) { KnowsClusterId = knowsClusterId }.Run(node);
 
     public EngineTask Backup(IReadOnlyList<int> nodes) =>
-        new BackupProcedure(_run, _health, NodeAction.Backup).Run(nodes);
+        new BackupProcedure(_run, _health, NodeAction.Backup) { MayBeDown = true }.Run(nodes);
 
-    public EngineTask Restore(IReadOnlyList<int> nodes) =>
-        new BackupProcedure(_run, _health, NodeAction.Restore).Run(nodes);
+    public EngineTask Restore(IReadOnlyList<int> nodes, bool isDown) =>
+        new BackupProcedure(_run, _health, NodeAction.Restore) { MayBeDown = isDown }.Run(nodes);
 }

@@ -49,6 +49,7 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
 
     public async EngineTask Spread(int? without)
     {
+        await ReplaceThrottles();
         for (var round = 1; !await TryMove(without, isFirst: round == 1); round++)
         {
             if (round == RoundsMax)
@@ -63,6 +64,29 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
             // An interrupted run may have left its throttles although nothing is left to move.
             await run.Until(
                 ProcedureRun.StepMs, StopCause.Refused, "cannot remove the throttles", Unthrottle);
+        }
+    }
+
+    /// <summary>The moves of an interrupted run would otherwise keep that run's rate.</summary>
+    private async EngineTask ReplaceThrottles()
+    {
+        var rate = run.Options.ThrottleBytesPerSecond;
+        foreach (var broker in (await health.Look()).Running.Select(static it => it.Id.Value))
+        {
+            if (await _throttles.OtherRates(broker, rate) is not [_, ..] others)
+            {
+                continue;
+            }
+            run.Note($"broker {broker} has {string.Join(" and ", others)}. This procedure throttles to "
+                + $"{rate} instead, and leaves no throttle behind");
+            if (!run.Options.IsDryRun)
+            {
+                await run.Until(ProcedureRun.StepMs, StopCause.Refused, "cannot throttle", async () =>
+                {
+                    await _throttles.SetRates([broker], rate);
+                    return null;
+                });
+            }
         }
     }
 

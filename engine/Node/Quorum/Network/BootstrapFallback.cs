@@ -18,7 +18,7 @@ internal sealed class BootstrapFallback(QuorumSettings settings)
     private int _index;
 
     /// <summary>Call for each request. Returns null if it shall go to its target's address.</summary>
-    public NetworkAddress? Redirect(QuorumCall call, VoterSet voters)
+    public NetworkAddress? Redirect(QuorumCall call, VoterSet voters, bool isForced)
     {
         if (call is not FetchCall || !voters.IsDynamic)
         {
@@ -26,7 +26,8 @@ internal sealed class BootstrapFallback(QuorumSettings settings)
         }
         _fetchCount = call.Epoch == _epoch ? _fetchCount + 1 : 1;
         _epoch = call.Epoch;
-        if (_fetchCount <= FailedFetchesMin || _fetchCount % 2 == 0 || Others(voters) is not [_, ..] others)
+        var isDue = isForced || (_fetchCount > FailedFetchesMin && _fetchCount % 2 == 1);
+        if (!isDue || Others(voters) is not [_, ..] others)
         {
             return null;
         }

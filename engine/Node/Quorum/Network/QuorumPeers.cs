@@ -11,6 +11,8 @@ namespace Testbed.Node.Quorum;
 internal sealed class QuorumPeers(
     IShard shard, QuorumSettings settings, IPeerResponseSink taker) : IPeerResponseSink
 {
+    private const long AvoidingMs = 30_000;
+
     private readonly Dictionary<(NetworkAddress To, bool IsFetch), PeerConnection> _connections = [];
 
     // Addresses by node id. Removed voters are kept, because a leader leads until its removal is committed.
@@ -20,8 +22,16 @@ internal sealed class QuorumPeers(
     private readonly SortedDictionary<int, (NetworkAddress Now, NetworkAddress? Before)> _moved = [];
     private readonly BootstrapFallback _fallback = new(settings);
     private (QuorumCall Call, VoterSet Voters)? _redirected;    // the last fetch that the fallback took
+    private VoterSet _avoided = VoterSet.Empty;
+    private Instant _avoidedUntil;
     private int _bootstrapIndex;
     private bool _hasReportedMismatch;    // a cluster id mismatch has been reported
+
+    /// <summary>
+    /// Avoids the addresses of these voters. In a clone, they belong to an original that may return. The time
+    /// is limited, because the leader may really have one of them.
+    /// </summary>
+    public void Avoid(VoterSet stored) => (_avoided, _avoidedUntil) = (stored, shard.Now.PlusMs(AvoidingMs));
 
     /// <summary>
     /// Sends a request to its target, whose address is looked up in <paramref name="voters"/>. If the address
@@ -29,13 +39,15 @@ internal sealed class QuorumPeers(
     /// </summary>
     public void Ask(QuorumCall call, VoterSet voters)
     {
-        var fallback = _fallback.Redirect(call, voters);
+        var isAvoided = shard.Now < _avoidedUntil && !call.To.IsNone
+            && AddressOf(call.To, voters) == AddressIn(_avoided, call.To.Node);
+        var fallback = _fallback.Redirect(call, voters, isForced: isAvoided);
         if (fallback is not null)
         {
             shard.Trace.Mark("quorum-bootstrap-fallback");
             _redirected = (call, voters);
         }
-        if ((fallback ?? AddressOf(call.To, voters)) is not { } address)
+        if ((fallback ?? (isAvoided ? null : AddressOf(call.To, voters))) is not { } address)
         {
             shard.Trace.Mark("quorum-address-unknown");
             return;

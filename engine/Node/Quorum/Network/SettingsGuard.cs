@@ -31,6 +31,9 @@ internal sealed class SettingsGuard(IShard shard, IDisk disk, QuorumSettings set
     private const long ProbePauseMs = 1_000;
     private const long PatienceMs = 2_000;    // an alias leads to a running voter within this time
 
+    /// <summary>True if the settings have led to a working quorum while no stored voter responded.</summary>
+    public bool AreStoredSilent { get; private set; }
+
     private string NamedText => string.Concat(settings.Named.Select(static address => $"{address}\n"));
 
     /// <summary>Whether the addresses of one setting let a node start without a probe.</summary>
@@ -144,7 +147,8 @@ internal sealed class SettingsGuard(IShard shard, IDisk disk, QuorumSettings set
                 return true;
             }
         }
-        return !isStoredRunning && named.Exists(static it => it.IsServing);
+        AreStoredSilent = !isStoredRunning && named.Exists(static it => it.IsServing);
+        return AreStoredSilent;
     }
 
     private List<Voter> OthersIn(VoterSet voters) =>

@@ -130,12 +130,19 @@ internal sealed class MaintainCommand(ClientFlags client, Output output)
         },
         (procedures, parsed) => procedures.Backup(Nodes(parsed)));
 
-    private Command Restore() => Complete(
-        new("restore", "Stops all nodes, restores the directories of each, and only then starts them.")
+    private Command Restore()
+    {
+        var isDown = new Option<bool>("--cluster-is-down")
         {
-            _nodes, _flags.Stop, _flags.Restore, _flags.Start,
-        },
-        (procedures, parsed) => procedures.Restore(Nodes(parsed)));
+            Description = "Goes on if the cluster does not answer, so that the ids cannot be checked.",
+        };
+        return Complete(
+            new("restore", "Stops all nodes, restores the directories of each, and only then starts them.")
+            {
+                _nodes, _flags.Stop, _flags.Restore, _flags.Start, isDown,
+            },
+            (procedures, parsed) => procedures.Restore(Nodes(parsed), parsed.GetValue(isDown)));
+    }
 
     private int[] Nodes(ParseResult parsed) => [.. parsed.GetRequiredValue(_nodes).Distinct()];
 
@@ -162,21 +169,28 @@ internal sealed class MaintainCommand(ClientFlags client, Output output)
         var (options, commands) = (_flags.OptionsOf(parsed), _flags.CommandsOf(parsed));
         var printer = new ProcedurePrinter(output, options.IsDryRun);
         await using var session = new ClientSession(client.Target(parsed));
-        var stop = await session.Maintain(
-            async queries =>
+        try
+        {
+            printer.End(await session.Maintain(Attempt, cancel), parsed.GetValue(_flags.Json));
+        }
+        catch (OperationCanceledException)
+        {
+            printer.OnInterrupted(parsed.GetValue(_flags.Json));
+            throw;
+        }
+
+        async EngineTask<MaintenanceException?> Attempt(ClusterQueries queries)
+        {
+            var nodes = new ShellNodeControl(session, queries.Client, commands, printer);
+            try
             {
-                var nodes = new ShellNodeControl(session, queries.Client, commands);
-                try
-                {
-                    await procedure(new Procedures(queries, nodes, printer, options), parsed);
-                    return null;
-                }
-                catch (MaintenanceException error)
-                {
-                    return error;
-                }
-            },
-            cancel);
-        printer.End(stop, parsed.GetValue(_flags.Json));
+                await procedure(new Procedures(queries, nodes, printer, options), parsed);
+                return null;
+            }
+            catch (MaintenanceException error)
+            {
+                return error;
+            }
+        }
     }
 }

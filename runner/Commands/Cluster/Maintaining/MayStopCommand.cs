@@ -55,6 +55,7 @@ internal sealed class MayStopCommand(ClientFlags client, Output output)
         var node = parsed.GetValue(_node);
         await using var session = new ClientSession(client.Target(parsed));
         var (progress, since) = (new ProgressLine(output), Stopwatch.StartNew());
+        progress.Show(() => $"checking whether node {node} may stop");
         var verdict = await session.Maintain(queries => Ask(queries, node), cancel);
         while (verdict.Obstacles is [var first, ..] && since.Elapsed.TotalSeconds < parsed.GetValue(_wait))
         {

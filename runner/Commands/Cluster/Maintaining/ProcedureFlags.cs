@@ -77,10 +77,21 @@ internal sealed class ProcedureFlags
             .ToDictionary(static it => it.Action, it => parsed.GetRequiredValue(it.Flag));
     }
 
-    private static Option<string> Shell(string name, string effect, bool isRequired = true) => new(name)
+    private static Option<string> Shell(string name, string effect, bool isRequired = true)
     {
-        Description = $"A shell command that gets the node id as $1. {effect}",
-        HelpName = "command",
-        Required = isRequired,
-    };
+        var option = new Option<string>(name)
+        {
+            Description = $"A shell command that gets the node id as $1. {effect}",
+            HelpName = "command",
+            Required = isRequired,
+        };
+        option.Validators.Add(result =>
+        {
+            if (result.Tokens.Any(static it => string.IsNullOrWhiteSpace(it.Value)))
+            {
+                result.AddError($"{name} is empty. Give a shell command, or true if there is nothing to do.");
+            }
+        });
+        return option;
+    }
 }

@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Collections.Generic;
+using System.Linq;
 using System.Text.Json;
 using Testbed.Foundation;
 using Testbed.Node.Maintenance;
@@ -6,21 +8,27 @@ using Testbed.Node.Maintenance;
 namespace Testbed.Runner.Commands;
 
 /// <summary>Shows a procedure's progress on standard error, and its result on standard output.</summary>
+/// <remarks>The procedure, its shell commands and an interruption each have a thread of their own.</remarks>
 internal sealed class ProcedurePrinter(Output output, bool isDryRun) : IProcedureWatcher
 {
     private readonly ProgressLine _progress = new(output);
-    private readonly List<string> _actions = [];
-    private readonly List<string> _notes = [];
+    private readonly ConcurrentQueue<string> _actions = [];
+    private readonly ConcurrentQueue<string> _notes = [];
+    private readonly ConcurrentDictionary<int, bool> _stopped = [];
+
+    public void OnStopping(int node) => _stopped[node] = true;
+
+    public void OnStarted(int node) => _stopped.TryRemove(node, out _);
 
     public void OnAction(string words)
     {
-        _actions.Add(words);
+        _actions.Enqueue(words);
         Say(isDryRun ? $"would {words}" : $"step {_actions.Count}: {words}");
     }
 
     public void OnNote(string words)
     {
-        _notes.Add(words);
+        _notes.Enqueue(words);
         Say($"note: {words}");
     }
 
@@ -43,30 +51,46 @@ internal sealed class ProcedurePrinter(Output output, bool isDryRun) : IProcedur
     /// <exception cref="CommandException">The procedure has stopped.</exception>
     public void End(MaintenanceException? stop, bool isJson)
     {
-        _progress.Clear();
-        if (isJson)
-        {
-            output.WriteJsonObject(json =>
-            {
-                json.WriteBoolean("ok", stop is null);
-                json.WriteBoolean("dryRun", isDryRun);
-                json.WriteStrings("actions", _actions);
-                json.WriteStrings("notes", _notes);
-                json.WriteString("cause", stop is null ? null : KebabOf(stop.Cause));
-                json.WriteString("reason", stop?.Message);
-            });
-        }
-        else if (stop is null)
-        {
-            output.WriteLine(isDryRun
-                ? "The checks before the first step have passed. Nothing was changed."
-                : "The procedure is complete.");
-        }
-        output.Flush();
+        Print(stop is null ? null : KebabOf(stop.Cause), stop?.Message, isJson);
         if (stop is not null)
         {
             throw new CommandException(stop.Message);
         }
+    }
+
+    public void OnInterrupted(bool isJson)
+    {
+        const string Reason = "the procedure is interrupted. The same command continues it";
+        Print("interrupted", Reason, isJson);
+        Say(Reason);
+    }
+
+    private void Print(string? cause, string? reason, bool isJson)
+    {
+        _progress.Clear();
+        if (cause is not null && !_stopped.IsEmpty)
+        {
+            OnNote($"these nodes may still be stopped: {string.Join(", ", _stopped.Keys.Order())}");
+        }
+        if (isJson)
+        {
+            output.WriteJsonObject(json =>
+            {
+                json.WriteBoolean("ok", cause is null);
+                json.WriteBoolean("dryRun", isDryRun);
+                json.WriteStrings("actions", _actions);
+                json.WriteStrings("notes", _notes);
+                json.WriteString("cause", cause);
+                json.WriteString("reason", reason);
+            });
+        }
+        else if (cause is null)
+        {
+            output.WriteLine(isDryRun ? "The checks before the first step have passed. Nothing was changed."
+                : _actions.IsEmpty ? "The cluster is ready, and no step was needed."
+                : "The procedure is complete.");
+        }
+        output.Flush();
     }
 
     private static string KebabOf(StopCause cause) => JsonNamingPolicy.KebabCaseLower.ConvertName($"{cause}");

@@ -10,8 +10,10 @@ namespace Testbed.Runner.Commands;
 
 /// <summary>Runs the operator's shell commands, each with the node's id as $1.</summary>
 internal sealed class ShellNodeControl(
-    ClientSession session, ClusterClient cluster, IReadOnlyDictionary<NodeAction, string> commands)
-    : INodeControl
+    ClientSession session,
+    ClusterClient cluster,
+    IReadOnlyDictionary<NodeAction, string> commands,
+    ProcedurePrinter printer) : INodeControl
 {
     /// <summary>
     /// A command keeps the terminal, as ssh and sudo need. Its output must not mix with JSON.
@@ -21,9 +23,17 @@ internal sealed class ShellNodeControl(
     public EngineOp<string?> Run(NodeAction action, int node)
     {
         var ended = new EngineOp<string?>(cluster.Shard);
+        if (action == NodeAction.Stop)
+        {
+            printer.OnStopping(node);
+        }
         _ = Task.Run(async () =>
         {
             var failure = await Run(commands[action], node);
+            if (action is NodeAction.Start && failure is null)
+            {
+                printer.OnStarted(node);
+            }
             session.Post(_ => ended.Complete(failure));
         });
         return ended;
@@ -35,7 +45,9 @@ internal sealed class ShellNodeControl(
         {
             using var shell = Process.Start("sh", ["-c", Launch, command, $"{node}"]);
             await shell.WaitForExitAsync();
-            return shell.ExitCode == 0 ? null : $"this command has failed for node {node}: {command}";
+            return shell.ExitCode == 0
+                ? null
+                : $"this command has failed for node {node}: {command} (exit code {shell.ExitCode})";
         }
         catch (Win32Exception error)
         {
