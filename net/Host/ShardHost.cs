@@ -2,6 +2,7 @@ using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Diagnostics;
+using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
@@ -28,6 +29,7 @@ public sealed class ShardHost : IShard
     private readonly TaskCompletionSource<Exception?> _completion =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly long _beganAt = Stopwatch.GetTimestamp();
+    private readonly Action<Span<byte>> _fillSecret;
     private readonly ulong _seed;
     private readonly IPoller _poller;
     private readonly SocketNetwork _network;
@@ -54,7 +56,10 @@ public sealed class ShardHost : IShard
         Trace = options.Trace;
         _memory = options.Memory;
         _buffers = new(Math.Min(options.RetainedBufferBytesMax, _memory.CacheBytes), poison: false);
-        _seed = BinaryPrimitives.ReadUInt64LittleEndian(SystemRandom.Bytes(sizeof(ulong)));
+        _fillSecret = options.Portable ? RandomNumberGenerator.Fill : SystemRandom.Fill;
+        Span<byte> seed = stackalloc byte[sizeof(ulong)];
+        FillSecret(seed);
+        _seed = BinaryPrimitives.ReadUInt64LittleEndian(seed);
         Descriptors = new Descriptors(options.Portable);
         _poller = options.Portable ? new SelectPoller()
             : OperatingSystem.IsLinux() ? new EpollPoller()
@@ -142,7 +147,7 @@ public sealed class ShardHost : IShard
         return stream;
     }
 
-    public void FillSecret(Span<byte> bytes) => SystemRandom.Fill(bytes);
+    public void FillSecret(Span<byte> bytes) => _fillSecret(bytes);
 
     public long ReadWorkClock() => Stopwatch.GetElapsedTime(_beganAt).Ticks;
 
