@@ -44,6 +44,12 @@ public static class PlanDraw
         SecurityShare security = SecurityShare.Some) =>
         Of(seed, mode, durationMs, replicasMax, orders, transactions, security, brokersMin: 1);
 
+    private static bool HasOneCopy(ulong seed) => Stream(seed, "replication").Chance(1, 3);
+
+    /// <summary>Whether the seed has a single node, unless a flag or a feature needs more.</summary>
+    internal static bool HasOneNode(ulong seed) =>
+        ClusterDraw.Nodes(seed, !HasOneCopy(seed), brokersMin: 1).Count == 1;
+
     internal static Plan Of(
         ulong seed,
         SearchMode? mode,
@@ -56,7 +62,7 @@ public static class PlanDraw
     {
         var random = Stream(seed, "plan");
         var drawnMs = random.Between(ShortestMs, LongestMs);
-        var hasOneCopy = Stream(seed, "replication").Chance(1, 3) && brokersMin == 1;
+        var hasOneCopy = HasOneCopy(seed) && brokersMin == 1;
         var replicas = replicasMax ?? (hasOneCopy ? 1 : ClusterDraw.BrokersMax);
         var nodes = ClusterDraw.Nodes(seed, replicas > 1, brokersMin);
         replicas = Math.Min(replicas, nodes.Count(static node => node.IsBroker));

@@ -20,6 +20,9 @@ internal sealed record PlanFeature(string Name, int OneIn, Func<Plan, Prng, Plan
     /// <summary>A seed that has the feature gets at least so many brokers.</summary>
     public int BrokersMin { get; init; } = 1;
 
+    /// <summary>Whether a sweep leaves this feature out of the seeds that would else have one node.</summary>
+    public bool SparesSingleNodes { get; init; }
+
     /// <summary>The marks that a default sweep must reach through this feature.</summary>
     public IReadOnlyList<RequiredMark> Marks { get; init; } = [];
 }

@@ -147,9 +147,10 @@ internal static class PlanFeatures
         {
             Marks = [new("client.restart-judged", 1_000), new("client.restart-blocked", 1_000)],
         },
-        new("maintenance", OneIn: 8, MaintenanceDraw.AddTo)
+        new("maintenance", OneIn: 5, MaintenanceDraw.AddTo)
         {
             BrokersMin = MaintenanceDraw.BrokersMin,
+            SparesSingleNodes = true,
             Marks = MaintenanceDraw.Marks,
         },
         new("health", OneIn: 2, HealthDraw.AddTo) { Marks = HealthDraw.Marks },

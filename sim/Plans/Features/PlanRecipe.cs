@@ -78,7 +78,8 @@ internal sealed record PlanRecipe
         foreach (var feature in PlanFeatures.All.Where(feature => FlagAgainst(feature) is null))
         {
             var random = PlanDraw.Stream(seed, $"feature-{feature.Name}");
-            var isDrawn = random.Chance(1, feature.OneIn);
+            var isDrawn = random.Chance(1, feature.OneIn)
+                && !(feature.SparesSingleNodes && PlanDraw.HasOneNode(seed));
             if (Features?.Contains(feature) ?? isDrawn)
             {
                 yield return (feature, random);
