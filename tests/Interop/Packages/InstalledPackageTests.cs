@@ -114,10 +114,10 @@ public sealed class InstalledPackageTests(ReleaseFiles release) : IDisposable
         var output = await Run(WithJUnit + """
             CLASSPATH+=":$KAFKA_HOME/libs/*"
             javac -proc:none -Xlint:all,-path -Werror -d . "$sources"/OrdersTest.java
-            $junit OrdersTest
+            $junit OrdersTest --select-class SecuredOrdersTest
             """);
 
-        Assert.Contains(" 1 tests successful", output);
+        Assert.Contains(" 2 tests successful", output);
     }
 
     [FactWith(Need.TestRunners)]

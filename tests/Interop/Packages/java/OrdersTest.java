@@ -14,7 +14,7 @@ import testbed.junit.StoredRecord;
 import testbed.junit.Testbed;
 import testbed.junit.TestbedCluster;
 
-@Testbed(brokers = 3, topics = "orders", cleanEachTest = true, sasl = Sasl.PLAIN, tls = true)
+@Testbed(brokers = 3, topics = "orders")
 class OrdersTest {
     @Test
     void anOrderSurvivesErrorsAndADeadLeader(TestbedCluster cluster) {
@@ -33,3 +33,7 @@ class OrdersTest {
         }
     }
 }
+
+/** The same test, with a client that must log in over TLS. */
+@Testbed(brokers = 3, topics = "orders", cleanEachTest = true, sasl = Sasl.PLAIN, tls = true)
+class SecuredOrdersTest extends OrdersTest {}

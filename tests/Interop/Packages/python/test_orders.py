@@ -1,7 +1,9 @@
 """The manual's example for pytest, with a real client."""
 
+from collections.abc import Iterator
 from threading import Thread
 
+import pytest
 from confluent_kafka import Consumer, Producer
 from confluent_kafka.schema_registry import Schema, SchemaRegistryClient
 
@@ -21,16 +23,21 @@ def test_an_order_survives_errors_and_a_dead_leader(testbed: Cluster) -> None:
     assert refusals.count == 2
 
 
-def test_an_order_gets_its_invoice(testbed: Cluster) -> None:
+@pytest.fixture
+def billing_service(testbed: Cluster) -> Iterator[None]:
     service = Thread(target=bill_one_order, args=[testbed.client_config])
     service.start()
+    yield
+    service.join()
+
+
+def test_an_order_gets_its_invoice(testbed: Cluster, billing_service: None) -> None:
     testbed.wait_for_assignment("billing")
 
     testbed.produce("orders", {"order": 1})
     testbed.wait_for_catch_up("billing")
 
     assert [record.value for record in testbed.read("invoices")] == ['{"order": 1}']
-    service.join()
 
 
 def bill_one_order(config: dict[str, str]) -> None:
