@@ -85,6 +85,8 @@ internal sealed class Cluster : IFaultTarget
 
     public BrokerMachine Machine(int node) => _machines[node];
 
+    bool IFaultTarget.IsPaced => Plan.IsPaced;
+
     IFaultMachine IFaultTarget.Machine(int node) => Machine(node);
 
     /// <summary>Called when a node has applied metadata records.</summary>

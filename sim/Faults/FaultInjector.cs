@@ -194,6 +194,11 @@ public sealed class FaultInjector
         {
             troubles.Remove(trouble);
             machine.DiskTroubles--;
+            if (needsRestart && Cluster.IsPaced && Node(node).Shard is not null)
+            {
+                // After a power cut, only the session timeout would show that the process has ended.
+                Crash(fault, node, CrashKind.Process, 1);
+            }
             if (needsRestart && Node(node).Shard is null)
             {
                 Cluster.RestartMachine(Node(node));    // the fault that killed the process restarts it

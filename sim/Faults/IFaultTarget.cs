@@ -14,6 +14,9 @@ internal interface IFaultTarget
 {
     World World { get; }
 
+    /// <summary>True if the effects of each fault must end soon.</summary>
+    bool IsPaced => false;
+
     IEnumerable<int> NodeIds { get; }
 
     MetadataImage NewestMetadata { get; }

@@ -100,8 +100,12 @@ internal sealed class ThrottlesHold(Cluster cluster, Disturbances disturbances)
         bool Knows(Uuid topic, int index) =>
             node.Partitions.Find(topic, index) is { Log.IsOffline: false } replica
             && replica.Settings.ThrottledFollowers.Contains(index, id)
-            && node.Metadata.Image.Topic(topic)?.Partitions[index].Isr.Contains(id.Value) == false;
+            && IsOutOfSyncIn(node.Metadata.Image, topic, index, id);
     }
+
+    /// <summary>A follower learns only from its own metadata that it has left the ISR.</summary>
+    private static bool IsOutOfSyncIn(MetadataImage image, Uuid topic, int index, NodeId follower) =>
+        image.Topic(topic)?.Partitions.ElementAtOrDefault(index)?.Isr.Contains(follower.Value) == false;
 
     private static int ThrottledBytes(
         ServedCall call, MetadataImage image, FetchResponseFetchableTopicResponse fetched, string side) =>
@@ -109,6 +113,7 @@ internal sealed class ThrottlesHold(Cluster cluster, Disturbances disturbances)
             call.Server.Running?.Partitions.Find(fetched.TopicId, part.PartitionIndex) is { } replica
             && replica.Leading is { Proposed: null } leading
             && !leading.Assignment.Isr.Contains(call.Sender.Value)
+            && (side == "leader" || IsOutOfSyncIn(image, fetched.TopicId, part.PartitionIndex, call.Sender))
             && ImageFacts.Config(image, replica.Name.Topic, $"{side}.replication.throttled.replicas") == "*"
                 ? part.Records.SizeBytes
                 : 0);
