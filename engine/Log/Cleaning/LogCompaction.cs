@@ -135,6 +135,11 @@ public sealed class LogCompaction : ISegmentSwapper
             {
                 Take(segment, range.Bound, sources, beyond);
             }
+            else if (!_store.Segments.Contains(segment))
+            {
+                Unpin(static _ => true);
+                return new CleanOutcome { Status = CleanStatus.Overtaken, Reason = "a segment was deleted" };
+            }
         }
         var outcome = status == IoStatus.Ok
             ? await Clean(new CleanTask
