@@ -135,7 +135,8 @@ public sealed class ControllerLink : IMetadataWatcher
     /// <summary>Points a connection at the controller. Returns null while its address is unknown.</summary>
     private BrokerConnection? Renew(ref BrokerConnection? connection)
     {
-        if (_quorum.Voters.Find(_metadata.Controller) is not { Endpoints: [var endpoint, ..] })
+        if (_quorum.Voters.Find(_metadata.Controller) is not { Endpoints: [var endpoint, ..] }
+            || _quorum.Avoids(_metadata.Controller, endpoint.Address))
         {
             return null;
         }

@@ -104,6 +104,9 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
     /// <inheritdoc cref="RaftCore.LiveLeader"/>
     public NodeId LiveLeader => _core.LiveLeader;
 
+    /// <summary>Counts the fetches that a leader has served. One fetch runs at a time.</summary>
+    internal long ServedFetchCount { get; private set; }
+
     public LeaderEpoch Epoch => _core.State.Epoch;
 
     public VoterSet Voters => _core.Voters;
@@ -285,8 +288,12 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
         Do(core => core.OnTime(_shard.Now));
     }
 
+    /// <summary>Whether this address of a voter may belong to the original of a cloned cluster.</summary>
+    internal bool Avoids(NodeId voter, NetworkAddress address) => _peers.Avoids(voter, address);
+
     void IPeerResponseSink.OnResponse(QuorumCall call, QuorumResponse? response)
     {
+        ServedFetchCount += response is QuorumFetchResponse ? 1 : 0;
         _refusals.OnResponse(response, hasLeader: LiveLeader != NodeId.None);
         if (response is not null && IdRefusals.IsRefusal(response.Error))
         {

@@ -33,6 +33,9 @@ internal sealed class QuorumPeers(
     /// </summary>
     public void Avoid(VoterSet stored) => (_avoided, _avoidedUntil) = (stored, shard.Now.PlusMs(AvoidingMs));
 
+    public bool Avoids(NodeId voter, NetworkAddress? address) =>
+        shard.Now < _avoidedUntil && address == AddressIn(_avoided, voter);
+
     /// <summary>
     /// Sends a request to its target, whose address is looked up in <paramref name="voters"/>. If the address
     /// is unknown, the request is dropped without a callback.
@@ -40,7 +43,7 @@ internal sealed class QuorumPeers(
     public void Ask(QuorumCall call, VoterSet voters)
     {
         var isAvoided = shard.Now < _avoidedUntil && !call.To.IsNone
-            && AddressOf(call.To, voters) == AddressIn(_avoided, call.To.Node);
+            && Avoids(call.To.Node, AddressOf(call.To, voters));
         var fallback = _fallback.Redirect(call, voters, isForced: isAvoided);
         if (fallback is not null)
         {

@@ -15,6 +15,9 @@ namespace Testbed.Node.Registry;
 /// </summary>
 internal sealed class MetadataConfirmation(NodeContext node, RegistryLinks links)
 {
+    private const long ControllerWaitMs = 2_000;
+    private const long PollMs = 50;
+
     /// <summary>
     /// Whether no broker knows the topic. A fenced broker may stay silent. It is asked all the same, because
     /// this node may not have learned yet that it is unfenced.
@@ -24,6 +27,10 @@ internal sealed class MetadataConfirmation(NodeContext node, RegistryLinks links
         var others = OtherBrokers(areFenced: false);
         var fenced = OtherBrokers(areFenced: true);
         if (fenced.Count > 0 && await Poll(fenced, needed: 1, static it => it.ErrorCode == ErrorCode.None))
+        {
+            return false;
+        }
+        if (others.Count == 0 && !await HearsController())
         {
             return false;
         }
@@ -47,6 +54,21 @@ internal sealed class MetadataConfirmation(NodeContext node, RegistryLinks links
         return Poll(others, others.Count - silentMax, it => it.TopicId == topic.Id
             && it.Partitions.Find(static one => one.PartitionIndex == 0)?.LeaderEpoch
                 <= partition.LeaderEpoch.Value);
+    }
+
+    /// <summary>
+    /// Without another broker to ask, only the controller shows that this node is not cut off. The first
+    /// response may have been on its way already, so the node waits for two.
+    /// </summary>
+    private async EngineTask<bool> HearsController()
+    {
+        var (quorum, deadline) = (node.Quorum!, node.Shard.Now.PlusMs(ControllerWaitMs));
+        var wanted = quorum.Leader == node.Settings.NodeId ? 0 : quorum.ServedFetchCount + 2;
+        while (quorum.ServedFetchCount < wanted && node.Shard.Now < deadline && !links.IsStopped)
+        {
+            await node.Shard.Delay(PollMs);
+        }
+        return quorum.ServedFetchCount >= wanted && node.Image.Topic(RegistryService.Topic) is null;
     }
 
     private List<int> OtherBrokers(bool areFenced) => node.Image.Brokers
