@@ -65,7 +65,8 @@ internal sealed class StopsKeepPromises(Cluster cluster, OperatedMachines machin
         {
             World.Promises.Count(PromiseId);
             var harm = (verdict?.GivesUpQuorum == true ? null : HarmToQuorum(node, checkedAt))
-                ?? HarmToPartitions(node, checkedAt, verdict?.GivenUp ?? []);
+                ?? HarmToPartitions(
+                    node, checkedAt, [.. verdict?.GivenUp ?? [], .. verdict?.AlreadyShort ?? []]);
             if (harm is not null)
             {
                 World.Fail(new BrokenPromise(PromiseId, $"a procedure stops node {node}, {harm}"), new(node));

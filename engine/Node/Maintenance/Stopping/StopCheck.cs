@@ -103,11 +103,15 @@ internal sealed class StopCheck(ClusterQueries queries, int node)
             var count = partition.Replicas.Count;
             var needed = int.Min(minimums.GetValueOrDefault(name.Topic) ?? count, count);
             var left = partition.SurelyInSync.FindAll(id => id != node);
-            if (!partition.MaybeInSync.Contains(node) || left.Count >= needed)
+            if (!partition.Replicas.Contains(node) || left.Count >= needed)
             {
                 continue;
             }
-            if (partition.Replicas.Except([node, .. left, .. hopeless]).Any())
+            if (!partition.MaybeInSync.Contains(node))
+            {
+                _verdict.AlreadyShort.Add(name);
+            }
+            else if (partition.Replicas.Except([node, .. left, .. hopeless]).Any())
             {
                 atRisk.Add(name);
             }
@@ -130,6 +134,13 @@ internal sealed class StopCheck(ClusterQueries queries, int node)
                 Partitions(
                     _verdict.GivenUp, $"will refuse writes with acks=all while broker {node} is stopped"),
                 "More replicas than min.insync.replicas avoid that"));
+        }
+        if (_verdict.AlreadyShort.Count > 0)
+        {
+            _verdict.Warnings.Add(new(
+                PartitionsAtRisk,
+                Partitions(_verdict.AlreadyShort, "may stay below min.insync.replicas"),
+                $"Broker {node} has not caught up there, and its stop delays that"));
         }
     }
 }

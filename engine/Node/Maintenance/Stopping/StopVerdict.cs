@@ -17,6 +17,12 @@ internal sealed class StopVerdict
     /// <summary>Whether the warnings say that the cluster has no controller during the stop.</summary>
     public bool GivesUpQuorum { get; set; }
 
-    /// <summary>The partitions that the warnings name. The verdict promises to keep all others.</summary>
+    /// <summary>The partitions that the stop takes below their minimum, as the warnings say.</summary>
     public SortedSet<TopicPartition> GivenUp { get; } = [];
+
+    /// <summary>
+    /// The partitions that are below their minimum already, and for which the node is catching up. The
+    /// warnings name these too, and the verdict promises to keep all others.
+    /// </summary>
+    public SortedSet<TopicPartition> AlreadyShort { get; } = [];
 }
