@@ -30,8 +30,8 @@ internal static class PlantedAdminBugs
         new("authorizer-misses-deletions", ["K8"], [
             new(
                 "engine/Node/Authorization/Authorizer.cs",
-                "!ReferenceEquals(current, _indexed))",
-                "!(current.Count <= (_indexed as System.Collections.ICollection)?.Count))"),
+                "!ReferenceEquals(records, _built.Records))",
+                "!(records.Count <= (_built.Records as System.Collections.ICollection)?.Count))"),
         ]) { NeedsSecurity = true },
 
         // The index of a broker's replicas has at most two partitions of each topic.

@@ -35,7 +35,7 @@ public static class OffsetCheckpoint
         foreach (var (partition, offset) in offsets)
         {
             text.Append(partition.Topic).Append(' ').Append(partition.Partition)
-                .Append(' ').Append(offset).Append('\n');
+                .Append(' ').Append(offset.Value).Append('\n');
         }
         return text.ToString();
     }

@@ -1,5 +1,7 @@
 using System;
 using System.Collections.Generic;
+using System.Collections.Immutable;
+using System.Linq;
 using Testbed.Client;
 using Testbed.Node.Settings;
 using Testbed.Wire.Messages;
@@ -7,45 +9,16 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Authorization;
 
 /// <summary>
-/// Decides requests by one version of the ACLs, with the rules of Kafka's StandardAuthorizer. A check costs
-/// one lookup for each distinct length of a prefix, and then reads only the ACLs of the resource.
+/// Decides requests by one version of the ACLs, with the rules of Kafka's StandardAuthorizer. A check costs a
+/// few lookups for each distinct length of a prefix, and reads only the ACLs of the resource and the sender.
 /// </summary>
-internal sealed class AclIndex
+internal sealed class AclIndex(AclTable table, bool grantsRanges)
 {
     private const string AllUsers = "User:*";
 
-    private readonly Dictionary<(AclResource, AclPattern, string), List<Acl>> _byResource = [];
-    private readonly SortedSet<int> _prefixLengths = [];
-    private readonly List<Acl> _allowingTopics = [];
-    private readonly Dictionary<string, AddressRange> _ranges = [];    // by the hosts of ACLs
-
-    public AclIndex(IEnumerable<AccessControlEntryRecord> records, bool grantsRanges = false)
+    public AclIndex(IEnumerable<AccessControlEntryRecord> records)
+        : this(AclTable.Of(records), grantsRanges: false)
     {
-        GrantsRanges = grantsRanges;
-        foreach (var record in records)
-        {
-            var range = AddressRange.TryParse(record.Host);
-            var acl =
-                Read(record) with { Host = range is null ? IpSyntax.Canonical(record.Host) : record.Host };
-            if (range is not null)
-            {
-                _ranges[acl.Host] = range;
-            }
-            _byResource.TryAdd((acl.Resource, acl.Pattern, acl.Name), []);
-            _byResource[(acl.Resource, acl.Pattern, acl.Name)].Add(acl);
-            if (acl.Pattern == AclPattern.Prefixed)
-            {
-                _prefixLengths.Add(acl.Name.Length);
-            }
-            if (acl is { Resource: AclResource.Topic, Permission: AclPermission.Allow })
-            {
-                _allowingTopics.Add(acl);
-            }
-            if (DeniesNoHost(acl) || (range is not null && !grantsRanges))
-            {
-                Doubtful.Add(acl);
-            }
-        }
     }
 
     /// <summary>The outcomes, in ascending order of precedence.</summary>
@@ -61,12 +34,9 @@ internal sealed class AclIndex
     /// <summary>
     /// Whether metadata.version has address ranges. Below that level, a stored range can only deny.
     /// </summary>
-    public bool GrantsRanges { get; }
+    public bool GrantsRanges => grantsRanges;
 
-    /// <summary>
-    /// The ACLs that deny no host, or have a range too early. Kafka and earlier releases have accepted them.
-    /// </summary>
-    public List<Acl> Doubtful { get; } = [];
+    public AclTable Table => table;
 
     public static bool HasRange(Acl acl) => AddressRange.TryParse(acl.Host) is not null;
 
@@ -83,12 +53,27 @@ internal sealed class AclIndex
             Permission = (AclPermission)acl.PermissionType,
         };
 
+    /// <summary>
+    /// Returns the ACLs that deny no host, or have a range too early, unless an earlier version had them too.
+    /// Kafka and earlier releases have accepted such ACLs.
+    /// </summary>
+    public IEnumerable<Acl> DoubtfulSince(AclIndex? earlier)
+    {
+        var before = earlier?.Table ?? new AclTable();
+        var early = grantsRanges ? [] : Added(table.WithRange, before.WithRange);
+        return Added(table.DenyingNoHost, before.DenyingNoHost).Concat(early).Distinct();
+
+        static IEnumerable<Acl> Added(
+            ImmutableSortedSet<StoredAcl> now, ImmutableSortedSet<StoredAcl> then) =>
+            now == then ? [] : now.Where(it => !then.Contains(it)).Select(static it => it.Acl);
+    }
+
     public Finding Find(Requester who, AclOperation operation, AclResource type, string name)
     {
         var (found, address) = (Finding.NoAcl, AddressOf(who));
         Examine(AclPattern.Literal, name);
         Examine(AclPattern.Literal, Acl.Wildcard);
-        foreach (var length in _prefixLengths)
+        foreach (var length in table.PrefixLengths)
         {
             if (length <= name.Length)
             {
@@ -99,10 +84,16 @@ internal sealed class AclIndex
 
         void Examine(AclPattern pattern, string key)
         {
-            foreach (var acl in _byResource.GetValueOrDefault((type, pattern, key)) ?? [])
+            if (!table.On(type, pattern, key, principal: null).Any())
             {
-                var finding = !Applies(acl, who, address, operation) ? Finding.NotAllowed
-                    : acl.Permission == AclPermission.Allow ? Finding.Allowed
+                return;
+            }
+            found = found == Finding.NoAcl ? Finding.NotAllowed : found;
+            var own = table.On(type, pattern, key, who.Principal);
+            foreach (var stored in own.Concat(table.On(type, pattern, key, AllUsers)))
+            {
+                var finding = !Applies(stored, who, address, operation) ? Finding.NotAllowed
+                    : stored.Acl.Permission == AclPermission.Allow ? Finding.Allowed
                     : Finding.Denied;
                 found = (Finding)Math.Max((int)found, (int)finding);
             }
@@ -110,22 +101,25 @@ internal sealed class AclIndex
     }
 
     /// <summary>Whether some topic name is allowed and not denied (KIP-679).</summary>
-    public bool AllowsAnyTopic(Requester who, AclOperation operation) => _allowingTopics.Exists(acl =>
-    {
-        var example = acl.Pattern == AclPattern.Prefixed ? acl.Name + '?' : acl.Name;
-        return Applies(acl, who, AddressOf(who), operation)
-            && Find(who, operation, acl.Resource, example) == Finding.Allowed;
-    });
+    public bool AllowsAnyTopic(Requester who, AclOperation operation) =>
+        table.OfPrincipal(who.Principal).Concat(table.OfPrincipal(AllUsers)).Any(stored =>
+            stored.Acl is { Resource: AclResource.Topic, Permission: AclPermission.Allow } acl
+            && Applies(stored, who, AddressOf(who), operation)
+            && Find(who, operation, acl.Resource, ExampleOf(acl)) == Finding.Allowed);
 
-    private byte[] AddressOf(Requester who) => _ranges.Count == 0 ? [] : IpSyntax.BytesOf(who.Host);
+    private static string ExampleOf(Acl acl) =>
+        acl.Pattern == AclPattern.Prefixed ? acl.Name + '?' : acl.Name;
 
-    private bool IsInRange(Acl acl, byte[] address) => (GrantsRanges || acl.Permission == AclPermission.Deny)
-        && _ranges.TryGetValue(acl.Host, out var range) && range.Contains(address);
+    private byte[] AddressOf(Requester who) => table.WithRange.IsEmpty ? [] : IpSyntax.BytesOf(who.Host);
+
+    private bool IsInRange(StoredAcl stored, byte[] address) =>
+        (grantsRanges || stored.Acl.Permission == AclPermission.Deny)
+        && stored.Range?.Contains(address) == true;
 
     /// <summary>A permission to use a resource implies describing it. A denial implies nothing.</summary>
-    private bool Applies(Acl acl, Requester who, byte[] address, AclOperation operation) =>
-        (acl.Principal == who.Principal || acl.Principal == AllUsers)
-        && (acl.Host == Acl.Wildcard || acl.Host == who.Host || IsInRange(acl, address))
+    private bool Applies(StoredAcl stored, Requester who, byte[] address, AclOperation operation) =>
+        stored.Acl is var acl
+        && (acl.Host == Acl.Wildcard || acl.Host == who.Host || IsInRange(stored, address))
         && (acl.Operation == operation || acl.Operation == AclOperation.All
             || (acl.Permission == AclPermission.Allow && operation == acl.Operation switch
             {

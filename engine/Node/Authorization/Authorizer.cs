@@ -24,26 +24,26 @@ public sealed class Authorizer(
 {
     private const string NoTopic = "?";    // a name that only wildcards match
 
-    private object? _indexed;    // the ACLs from which the index was built
+    private (object? Records, AclTable? Table) _built;
     private AclIndex? _index;
 
     /// <inheritdoc cref="AclIndex.GrantsRanges"/>
     internal Func<bool> GrantsRanges { get; init; } = static () => false;
+
+    /// <summary>Returns the same ACLs as a table that their source keeps up to date.</summary>
+    internal Func<AclTable>? KeptTable { get; init; }
 
     /// <summary>An object that is replaced whenever the ACLs change; null until they are known.</summary>
     internal AclIndex? Index
     {
         get
         {
-            if (_index is { GrantsRanges: false, Doubtful.Count: > 0 } && GrantsRanges())
+            var hasLevelRisen =
+                _index is { GrantsRanges: false, Table.WithRange.IsEmpty: false } && GrantsRanges();
+            if (CurrentTable() is { } current && (hasLevelRisen || !ReferenceEquals(current, _index?.Table)))
             {
-                _indexed = null;
-            }
-            if (acls() is { } current && !ReferenceEquals(current, _indexed))
-            {
-                var reported = _index?.Doubtful ?? [];
-                (_indexed, _index) = (current, new AclIndex(current.Values, GrantsRanges()));
-                foreach (var acl in _index.Doubtful.Except(reported))
+                (var earlier, _index) = (_index, new AclIndex(current, GrantsRanges()));
+                foreach (var acl in _index.DoubtfulSince(earlier))
                 {
                     trace.Emit(new DoubtfulAclFound(acl));
                 }
@@ -67,6 +67,15 @@ public sealed class Authorizer(
     internal Authorizer Snapshot() => new(settings, static () => null, trace) { _index = Index };
 
     internal void Report(in AccessDenied denial) => trace.Emit(denial);
+
+    private AclTable? CurrentTable()
+    {
+        if (acls() is { } records && !ReferenceEquals(records, _built.Records))
+        {
+            _built = (records, KeptTable?.Invoke() ?? AclTable.Of(records.Values));
+        }
+        return _built.Table;
+    }
 }
 
 /// <summary>Trace event: a request named a resource for which its sender lacks the permission.</summary>
@@ -92,7 +101,7 @@ public readonly record struct AccessDenied(
     }
 }
 
-/// <summary>Trace event: a stored ACL is one of <see cref="AclIndex.Doubtful"/>.</summary>
+/// <summary>Trace event: a stored ACL denies no host, or has a range too early.</summary>
 internal readonly record struct DoubtfulAclFound(Acl Acl) : ITraceEvent
 {
     public string Name => AclIndex.HasRange(Acl) ? "early-address-range" : "denial-without-effect";

@@ -48,6 +48,7 @@ public sealed class GroupCoordinator : IMetadataWatcher, IWork
     /// <summary>Loads the partitions that this node already leads, and watches for leader changes.</summary>
     public void Start()
     {
+        _topics.Changed(_node.Image.Topics.Select(static topic => topic.Id), names: []);
         _node.Metadata.Watch(this);
         _partitions.Start();
         Arm();
@@ -66,7 +67,8 @@ public sealed class GroupCoordinator : IMetadataWatcher, IWork
     public void OnChanged(IReadOnlyCollection<Uuid> topics)
     {
         var deleted = new SortedSet<Uuid>(topics.Where(id => _node.Image.Topic(id) is null));
-        var changed = _topics.Changed(topics);
+        var names = new List<string>();
+        var changed = _topics.Changed(topics, names);
         foreach (var partition in Changeable)
         {
             if (deleted.Count > 0)
@@ -75,7 +77,7 @@ public sealed class GroupCoordinator : IMetadataWatcher, IWork
             }
             if (deleted.Count + changed.Count > 0)
             {
-                partition.Groups.OnTopicsChanged(changed);
+                partition.Groups.OnTopicsChanged(changed, names);
             }
             partition.Watcher?.OnStep(partition, GroupCause.Topics);
         }

@@ -10,21 +10,24 @@ namespace Testbed.Node.Coordinators;
 /// </summary>
 internal sealed class TopicSizes(IGroupTopics topics)
 {
-    private readonly SortedDictionary<Uuid, int> _partitions = [];
+    private readonly Dictionary<Uuid, GroupTopic> _known = [];
 
     /// <summary>Returns the given topics that are new or whose partition count has changed.</summary>
-    public IReadOnlyCollection<GroupTopic> Changed(IReadOnlyCollection<Uuid> candidates)
+    /// <param name="candidates">The topics whose metadata has changed.</param>
+    /// <param name="names">Receives the names of the returned topics, and of the deleted ones.</param>
+    public IReadOnlyCollection<GroupTopic> Changed(IEnumerable<Uuid> candidates, List<string> names)
     {
         var changed = new List<GroupTopic>();
         foreach (var id in candidates)
         {
             if (topics.Find(id) is not { } topic)
             {
-                _partitions.Remove(id);
+                names.AddRange(_known.Remove(id, out var deleted) ? [deleted.Name] : []);
             }
-            else if (_partitions.GetValueOrDefault(id) != topic.Partitions)
+            else if (!_known.TryGetValue(id, out var known) || known.Partitions != topic.Partitions)
             {
-                _partitions[id] = topic.Partitions;
+                _known[id] = topic;
+                names.Add(topic.Name);
                 changed.Add(topic);
             }
         }

@@ -43,6 +43,8 @@ public sealed class GroupTable
 
     internal StreamsRequests Streams => field ??= new StreamsRequests(this, _host);
 
+    internal GroupsByTopic ByTopic { get; } = new();
+
     internal int OffsetsPerWrite => _terms.OffsetsPerWrite;
 
     public Group? Find(string id) => _groups.GetValueOrDefault(id);
@@ -72,9 +74,19 @@ public sealed class GroupTable
     }
 
     /// <summary>Notifies the groups that topics were created, expanded or deleted.</summary>
-    public void OnTopicsChanged(IReadOnlyCollection<GroupTopic> changed)
+    public void OnTopicsChanged(IReadOnlyCollection<GroupTopic> changed) => Notify([.. All], changed);
+
+    /// <summary>Notifies only the groups that may read one of the changed topics.</summary>
+    /// <param name="changed">The created and expanded topics.</param>
+    /// <param name="names">The names of those topics, and of the deleted ones.</param>
+    internal void OnTopicsChanged(IReadOnlyCollection<GroupTopic> changed, List<string> names) =>
+        Notify(FindAll(ByTopic.MaySubscribeTo(names)), changed);
+
+    internal List<Group> FindAll(IEnumerable<string> ids) => [.. ids.Select(Find).OfType<Group>()];
+
+    private void Notify(List<Group> groups, IReadOnlyCollection<GroupTopic> changed)
     {
-        foreach (var group in All.ToList())
+        foreach (var group in groups)
         {
             if (group.Members is ConsumerMembers consumers)
             {
@@ -98,6 +110,7 @@ public sealed class GroupTable
         foreach (var group in _groups.Values)
         {
             group.Members.OnLoaded();
+            ByTopic.OnChanged(group);
             group.Arm();
         }
         Offsets.OnLoaded();
@@ -130,7 +143,7 @@ public sealed class GroupTable
     {
         Invariant.Assert(group.Members.IsEmpty);
         Offsets.Remove(group, [.. group.Offsets.All.Select(static one => one.Key), .. Pending.Of(group.Id)]);
-        _groups.Remove(group.Id);
+        Remove(group);
         _host.Write(group.Members.Delete(), whenCommitted);
     }
 
@@ -164,6 +177,7 @@ public sealed class GroupTable
             var created = new ShareMembers(id, _host);
             FindOrAdd(id).Members = created;
             created.Create();
+            ByTopic.OnChanged(_groups[id]);
         }
         return Find(id)?.Members as ShareMembers;
     }
@@ -175,6 +189,7 @@ public sealed class GroupTable
         {
             group = new Group(id, new ClassicMembers(new ClassicGroup(id), _terms, _host), _host);
             _groups.Add(id, group);
+            ByTopic.OnAdded(group);
         }
         return group;
     }
@@ -189,6 +204,7 @@ public sealed class GroupTable
         _protocols.Settle(group);
         if (!DropIfVoid(group))
         {
+            ByTopic.OnChanged(group);
             group.Arm();
         }
     }
@@ -197,5 +213,11 @@ public sealed class GroupTable
     /// Removes the group if it has no state left. Replay calls this instead of <see cref="Settle"/>, because
     /// no timer or downgrade may run before the whole log is loaded.
     /// </summary>
-    internal bool DropIfVoid(Group group) => group.IsVoid && _groups.Remove(group.Id);
+    internal bool DropIfVoid(Group group) => group.IsVoid && Remove(group);
+
+    private bool Remove(Group group)
+    {
+        ByTopic.OnRemoved(group);
+        return _groups.Remove(group.Id);
+    }
 }

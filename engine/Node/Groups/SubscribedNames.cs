@@ -8,6 +8,7 @@ namespace Testbed.Node.Groups;
 internal sealed class SubscribedNames
 {
     private readonly SortedDictionary<string, (string Name, int Count)> _uses = new(StringComparer.Ordinal);
+    private Action<string, bool>? _onUsed;
 
     /// <summary>The names in ordinal order.</summary>
     public IEnumerable<string> All => _uses.Keys;
@@ -15,7 +16,19 @@ internal sealed class SubscribedNames
     /// <summary>The total length of the distinct names.</summary>
     public long Length { get; private set; }
 
+    public bool IsWatched => _onUsed is not null;
+
     public bool Contains(string name) => _uses.ContainsKey(name);
+
+    /// <summary>Reports each name, now and whenever it gets its first subscriber or loses its last.</summary>
+    public void Watch(Action<string, bool> onUsed)
+    {
+        _onUsed = onUsed;
+        foreach (var name in All)
+        {
+            onUsed(name, true);
+        }
+    }
 
     /// <summary>Changes one member's subscription. Returns the new one, made of the shared strings.</summary>
     public List<string> Replace(IReadOnlyList<string>? before, IReadOnlyList<string>? after)
@@ -37,7 +50,11 @@ internal sealed class SubscribedNames
         var (name, before) = _uses.GetValueOrDefault(given, (given, 0));
         var after = before + change;
         Invariant.Assert(after >= 0);
-        Length += before == 0 || after == 0 ? change * name.Length : 0;
+        if (before == 0 || after == 0)
+        {
+            Length += change * name.Length;
+            _onUsed?.Invoke(name, after > 0);
+        }
         if (after == 0)
         {
             _uses.Remove(name);

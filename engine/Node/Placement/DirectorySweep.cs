@@ -19,11 +19,13 @@ internal sealed class DirectorySweep(
     /// Removes the checkpoint entries of unknown partitions, so that a later topic with the same name does
     /// not inherit them.
     /// </summary>
-    public async EngineTask ForgetOffsets()
+    /// <param name="topic">The only topic to look at; null for all.</param>
+    public async EngineTask ForgetOffsets(string? topic = null)
     {
         foreach (var directory in Working())
         {
-            await directory.Forget(name => !IsKnown(directory, name));
+            await directory.Forget(
+                name => (topic is null || name.Topic == topic) && !IsKnown(directory, name));
         }
     }
 

@@ -268,7 +268,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher, ILogDirectoryListener
         }
         if (hasLeft)
         {
-            await _sweep.ForgetOffsets();
+            await _sweep.ForgetOffsets(topic.Name);
         }
     }
 
@@ -338,7 +338,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher, ILogDirectoryListener
         {
             await RemoveReplica(partition, ErrorCode.UnknownTopicOrPartition);
         }
-        await _sweep.ForgetOffsets();
+        await _sweep.ForgetOffsets(partitions[0].Name.Topic);
         _node.ForgetSettingsOf(partitions[0].Name.Topic);
     }
 }

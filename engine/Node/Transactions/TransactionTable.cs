@@ -18,8 +18,13 @@ public sealed class TransactionTable
     // delaying an abort, which would block read_committed consumers.
     private readonly SortedDictionary<string, Instant> _deadlines = new(StringComparer.Ordinal);
 
+    private readonly SortedDictionary<string, TransactionEntry> _unfinished = new(StringComparer.Ordinal);
+
     /// <summary>The entries, sorted by transactional id.</summary>
     public IReadOnlyCollection<KeyValuePair<string, TransactionEntry>> All => _entries;
+
+    /// <summary>The entries whose transaction is ongoing or prepared, in the same order.</summary>
+    internal IReadOnlyCollection<KeyValuePair<string, TransactionEntry>> Unfinished => _unfinished;
 
     public TransactionEntry? Find(string id) => _entries.GetValueOrDefault(id);
 
@@ -38,6 +43,14 @@ public sealed class TransactionTable
         else
         {
             _entries[id] = entry;
+        }
+        if (entry is { IsIdle: false })
+        {
+            _unfinished[id] = entry;
+        }
+        else
+        {
+            _unfinished.Remove(id);
         }
         if (entry is { Status: TransactionStatus.Ongoing })
         {

@@ -42,7 +42,6 @@ internal static class AclRequests
 
     public static CreateAclsResponse Respond(MetadataDraft draft, CreateAclsRequest request, Prng ids)
     {
-        var existing = draft.Image.Security.AccessControlEntries.Values.Select(AclIndex.Read).ToHashSet();
         var response = new CreateAclsResponse();
         foreach (var creation in request.Creations)
         {
@@ -58,11 +57,13 @@ internal static class AclRequests
                 PermissionType = creation.PermissionType,
             };
             var acl = AclIndex.Read(record);
-            var error = request.Creations.Count > Limits.AclsPerRequest ? TooMany
+            var isTooMany = request.Creations.Count > Limits.AclsPerRequest;
+            var exists = !isTooMany && draft.Image.Acls.Has(record);
+            var error = isTooMany ? TooMany
                 : Problem(acl) is { } problem ? new AdminError(ErrorCode.InvalidRequest, problem)
-                : existing.Contains(acl) ? null
+                : exists ? null
                 : HostProblem(draft.Image, acl);
-            if (error is null && existing.Add(acl))
+            if (error is null && !exists)
             {
                 draft.Add(record);
             }
@@ -74,7 +75,7 @@ internal static class AclRequests
     /// <summary>Matches every filter against the ACLs as they were before the request.</summary>
     public static DeleteAclsResponse Respond(MetadataDraft draft, DeleteAclsRequest request)
     {
-        var (before, left) = (new AclSearch(draft.Image.Security), Limits.AclsPerRequest);
+        var (before, left) = (new AclSearch(draft.Image), Limits.AclsPerRequest);
         var response = new DeleteAclsResponse();
         foreach (var one in request.Filters)
         {
@@ -106,7 +107,7 @@ internal static class AclRequests
         {
             return new() { ErrorCode = UnknownValue.Code, ErrorMessage = UnknownValue.Message };
         }
-        var resources = new AclSearch(image.Security).Find(filter)
+        var resources = new AclSearch(image).Find(filter)
             .GroupBy(static acl => (acl.ResourceType, acl.ResourceName, acl.PatternType));
         return new()
         {

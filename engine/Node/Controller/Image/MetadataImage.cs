@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Controller;
@@ -118,6 +119,9 @@ public sealed class MetadataImage
 
     /// <summary>The finalized level of a feature; 0 when it is off.</summary>
     public short FeatureLevel(string name) => Features.Find(name);
+
+    /// <summary>The ACLs of <see cref="Security"/>, for searching.</summary>
+    internal AclTable Acls { get; set; } = new();
 
     internal int ReplicaCount => _replicas.Count;
 

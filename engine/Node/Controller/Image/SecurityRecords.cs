@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
+using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -27,10 +29,12 @@ internal static class SecurityRecords
                 Apply(image, quota);
                 break;
             case AccessControlEntryRecord entry:
+                image.Acls = Without(image, entry.Id).With(entry);
                 var entries = security.AccessControlEntries.SetItem(entry.Id, entry);
                 image.Security = security with { AccessControlEntries = entries };
                 break;
             case RemoveAccessControlEntryRecord removed:
+                image.Acls = Without(image, removed.Id);
                 var rest = security.AccessControlEntries.Remove(removed.Id);
                 image.Security = security with { AccessControlEntries = rest };
                 break;
@@ -67,6 +71,9 @@ internal static class SecurityRecords
         AddPart(record, IpType, entity.Ip);
         return record;
     }
+
+    private static AclTable Without(MetadataImage image, Uuid id) =>
+        image.Security.AccessControlEntries.Find(id) is { } known ? image.Acls.Without(known) : image.Acls;
 
     private static void AddPart(ClientQuotaRecord record, string type, string? name)
     {

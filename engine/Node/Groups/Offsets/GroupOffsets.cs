@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.ComponentModel;
 using System.Linq;
@@ -20,28 +21,33 @@ public sealed class GroupOffsets
     /// <summary>The topic ids of all offsets, and perhaps of some removed ones.</summary>
     internal IReadOnlyCollection<Uuid> KnownTopics => _topics;
 
+    /// <summary>Called when an id joins or leaves the <see cref="KnownTopics"/>.</summary>
+    internal Action<Uuid, bool>? OnTopicUsed { get; set; }
+
     /// <summary>Returns the partition's committed offset, or null if there is none.</summary>
     public CommittedOffset? Find(TopicPartition partition) => _offsets.GetValueOrDefault(partition);
 
     public void Set(TopicPartition partition, CommittedOffset committed)
     {
         _offsets[partition] = committed;
-        _topics.Add(committed.TopicId);
+        if (_topics.Add(committed.TopicId))
+        {
+            OnTopicUsed?.Invoke(committed.TopicId, true);
+        }
     }
 
-    /// <summary>
-    /// Returns the offsets that belong to one of these topics, or have no topic id. It visits no offset of a
-    /// group that has never had such a one.
-    /// </summary>
-    internal List<KeyValuePair<TopicPartition, CommittedOffset>> MaybeOf(IReadOnlySet<Uuid> topics)
+    /// <summary>Returns the offsets that belong to one of these topics, or have no topic id.</summary>
+    internal List<KeyValuePair<TopicPartition, CommittedOffset>> MaybeOf(IReadOnlySet<Uuid> topics) =>
+        [.. _offsets.Where(one => one.Value.TopicId.IsZero || topics.Contains(one.Value.TopicId))];
+
+    /// <summary>Removes the ids without an offset from the <see cref="KnownTopics"/>.</summary>
+    internal void ForgetUnusedTopics()
     {
-        bool IsAsked(Uuid topic) => topic.IsZero || topics.Contains(topic);
-        if (!_topics.Any(IsAsked))
+        foreach (var unused in _topics.Except(_offsets.Values.Select(static it => it.TopicId)).ToList())
         {
-            return [];
+            _topics.Remove(unused);
+            OnTopicUsed?.Invoke(unused, false);
         }
-        _topics.IntersectWith(_offsets.Values.Select(static it => it.TopicId));
-        return [.. _offsets.Where(one => IsAsked(one.Value.TopicId))];
     }
 
     public void Remove(TopicPartition partition) => _offsets.Remove(partition);

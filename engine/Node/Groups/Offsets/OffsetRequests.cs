@@ -88,13 +88,20 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
     /// Deletes the offsets of the given deleted topics from all groups. Keeps those that an open transaction
     /// may replace, because the tombstone would also cancel its offset for a new topic of the same name.
     /// </summary>
-    public void ForgetTopics(IReadOnlySet<Uuid> deleted)
+    public void ForgetTopics(IReadOnlySet<Uuid> deleted) => ForgetTopics([.. groups.All], deleted);
+
+    /// <summary>Does the same, but visits only the groups that may have such offsets.</summary>
+    internal void ForgetTopics(SortedSet<Uuid> deleted) =>
+        ForgetTopics(groups.FindAll(groups.ByTopic.MayHaveOffsetsOf(deleted)), deleted);
+
+    private void ForgetTopics(List<Group> visited, IReadOnlySet<Uuid> deleted)
     {
-        foreach (var group in groups.All.ToList())
+        foreach (var group in visited)
         {
             DropSettled(group, group.Offsets.MaybeOf(deleted)
                 .Where(one => !one.Value.TopicId.IsZero || IsObsolete(one.Key, one.Value))
                 .Select(static one => one.Key));
+            group.Offsets.ForgetUnusedTopics();
         }
     }
 

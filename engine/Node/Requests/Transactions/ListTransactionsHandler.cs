@@ -23,7 +23,7 @@ internal sealed class ListTransactionsHandler(NodeContext node, TransactionCoord
     {
         var hasPattern = request.TransactionalIdPattern is { Length: > 0 };
         var pattern = hasPattern ? TopicPattern.Parse(request.TransactionalIdPattern!, out _) : null;
-        var ids = coordinator.Loaded.SelectMany(static one => one.Table.All, static (_, one) => one.Key);
+        var ids = Candidates(request).Select(static one => one.Key);
         if (coordinator.IsLoading || (hasPattern && pattern?.IsAffordable(ids) != true))
         {
             return new ListTransactionsResponse
@@ -57,7 +57,7 @@ internal sealed class ListTransactionsHandler(NodeContext node, TransactionCoord
     {
         var states = request.StateFilters.ToHashSet();
         var producers = request.ProducerIdFilters.ToHashSet();
-        foreach (var (id, entry) in coordinator.Loaded.SelectMany(static one => one.Table.All))
+        foreach (var (id, entry) in Candidates(request))
         {
             var (state, ageMs) = (entry.Status.ToString(), node.Shard.WallMs - entry.StartedMs);
             if ((states.Count == 0 || states.Contains(state))
@@ -73,6 +73,16 @@ internal sealed class ListTransactionsHandler(NodeContext node, TransactionCoord
                 };
             }
         }
+    }
+
+    /// <summary>A search for unfinished transactions skips the ids that are idle, which most are.</summary>
+    private IEnumerable<KeyValuePair<string, TransactionEntry>> Candidates(ListTransactionsRequest request)
+    {
+        var wantsIdle = request.StateFilters.Count == 0 || request.StateFilters.Exists(static name => name
+            is nameof(TransactionStatus.Empty)
+            or nameof(TransactionStatus.CompleteCommit)
+            or nameof(TransactionStatus.CompleteAbort));
+        return coordinator.Loaded.SelectMany(one => wantsIdle ? one.Table.All : one.Table.Unfinished);
     }
 
     /// <summary>Kafka also knows two states that exist only in its memory.</summary>

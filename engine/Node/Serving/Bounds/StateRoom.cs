@@ -15,7 +15,7 @@ internal sealed class StateRoom(NodeContext node)
     private const long ReportedMs = 20_000;
 
     private const int ReplicaBytes = 8 * 1024;
-    private const int AclBytes = 500;
+    private const int AclBytes = 700;
     private const int ConnectionBytes = 4 * 1024;
 
     private MemoryPressure _pressure;

@@ -31,6 +31,7 @@ internal sealed class NodeSecurity : IMetadataWatcher
         Authorizer = !settings.HasAuthorizer ? null : new Authorizer(
             settings, () => _startImage is null ? Users.AccessControlEntries : null, node.Shard.Trace)
         {
+            KeptTable = () => node.Image.Acls,
             GrantsRanges = () => MetadataVersions.LevelOf(node.Image) >= MetadataVersions.WithAddressRanges,
         };
         Tokens = new DelegationTokens(node.Shard, node.Settings.Values);

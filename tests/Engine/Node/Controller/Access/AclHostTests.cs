@@ -165,9 +165,18 @@ public sealed class AclHostTests
     /// <summary>Stores an ACL without the checks of this release.</summary>
     private AccessControlEntryRecord Store(string host, AclPermission permission)
     {
-        Create("192.0.2.1", permission);
-        var stored = (AccessControlEntryRecord)_bench.Records[0];
-        stored.Host = host;
+        var stored = new AccessControlEntryRecord
+        {
+            Id = _ids.NextUuid(),
+            ResourceType = (sbyte)AclResource.Topic,
+            ResourceName = "t",
+            PatternType = (sbyte)AclPattern.Literal,
+            Principal = "User:*",
+            Host = host,
+            Operation = (sbyte)AclOperation.Read,
+            PermissionType = (sbyte)permission,
+        };
+        Append(stored);
         return stored;
     }
 
