@@ -14,9 +14,6 @@ internal static class NetLimits
     /// <summary>After this time, long work pauses and the shard looks at its sockets and timers.</summary>
     public const int UnbrokenWorkMs = 10;
 
-    /// <summary>The further units of a turn that may run between sockets, for other shards.</summary>
-    public const int UnitsBetweenSockets = 2048;
-
     /// <summary>The most bytes of free buffers that each network shard keeps.</summary>
     public const long NetworkShardRetainedBytes = 24 * 1024 * 1024;
 
@@ -132,9 +129,6 @@ internal static class NetLimits
     /// thread switch.
     /// </summary>
     public const int InlineWriteMaxBytes = 1024 * 1024;
-
-    /// <summary>A smaller write costs less than passing it to the shard that has received it.</summary>
-    public const int LenderWriteMinBytes = 4 * 1024;
 
     /// <summary>The largest read that may run inline on the shard thread.</summary>
     public const int InlineReadMaxBytes = 64 * 1024;

@@ -145,6 +145,12 @@ internal sealed class Knobs(IKnobChoice choice)
     /// </summary>
     public int SmallFetchPartitions { get; } = choice.Of(16, 0, 1);
 
+    /// <summary>The entries of a large response that are prepared in one turn of the event loop.</summary>
+    public int EntriesWithoutPause { get; } = choice.Of(1_000, 0, 3);
+
+    /// <summary>The waiting consumers that get their responses in one turn of the event loop.</summary>
+    public int WokenFetchesPerTurn { get; } = choice.Of(128, 1, 1);
+
     // The quorum, the controller and replication
 
     /// <summary>

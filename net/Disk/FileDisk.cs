@@ -110,12 +110,12 @@ public sealed class FileDisk : IDisk, IWork
     {
         var log = Own(file);
         var size = LogFile.DiskFile.SizeOf(pieces);
-        if (size < NetLimits.LenderWriteMinBytes || offset != log.Length || !MayRunInline(log))
+        if (offset != log.Length || !MayRunInline(log))
         {
             return Write(file, offset, pieces);
         }
         log.ExpectLength(offset + size);
-        return new ShardWrite(_shard, this, log, offset, pieces).Begin((ShardHost)lender);
+        return new ShardWrite(_shard, (ShardHost)lender, this, log, offset, pieces).Begin();
     }
 
     public EngineOp<IoResult> Read(IFile file, long offset, Memory<byte> into)

@@ -9,8 +9,12 @@ namespace Testbed.Net;
 /// file's later operations wait here, because the disk thread could overtake the append.
 /// </summary>
 internal sealed class ShardWrite(
-    ShardHost main, FileDisk disk, LogFile file, long offset, IReadOnlyList<ReadOnlyMemory<byte>> pieces)
-    : IWork
+    ShardHost main,
+    ShardHost lender,
+    FileDisk disk,
+    LogFile file,
+    long offset,
+    IReadOnlyList<ReadOnlyMemory<byte>> pieces) : IWork
 {
     private const long WriteToken = 0;
     private const long CompleteToken = 1;
@@ -20,11 +24,11 @@ internal sealed class ShardWrite(
     private IoResult _result;
     private long _tookMs;
 
-    public EngineOp<IoResult> Begin(ShardHost lender)
+    public EngineOp<IoResult> Begin()
     {
         file.BeginQueued();
         file.WriteElsewhere = this;
-        lender.Post(this, WriteToken);
+        main.SendTo(lender, this, WriteToken);
         return _op;
     }
 
@@ -37,7 +41,7 @@ internal sealed class ShardWrite(
             var beganMs = Environment.TickCount64;
             _result = file.Contents.Write(offset, pieces);
             _tookMs = Environment.TickCount64 - beganMs;
-            main.Post(this, CompleteToken);
+            lender.SendTo(main, this, CompleteToken);
             return;
         }
         file.WriteElsewhere = null;

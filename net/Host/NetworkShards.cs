@@ -10,10 +10,11 @@ namespace Testbed.Net;
 /// <summary>Starts and stops a node's network shards. The failure of one stops the main shard.</summary>
 internal sealed class NetworkShards(ShardHost main, ShardOptions options)
 {
-    private readonly List<ShardHost> _shards = [];
+    private volatile ShardHost[] _shards = [];
     private bool _isRefused;
 
-    public bool AreStarted => _shards.Count > 0;
+    /// <summary>Any thread may read this.</summary>
+    public IReadOnlyList<ShardHost> Started => _shards;
 
     /// <summary>The size of the shards' buffers. It is an estimate, because they keep running.</summary>
     public long BufferBytes => _shards.Sum(static shard => ((BufferPool)shard.Buffers).AllocatedBytes);
@@ -38,9 +39,10 @@ internal sealed class NetworkShards(ShardHost main, ShardOptions options)
     /// </summary>
     public void Stop()
     {
-        _shards.ForEach(static shard => shard.Post(shard.Stop));    // after the writes that they were given
-        _shards.ForEach(static shard => shard.Completion.Wait());
-        foreach (var shard in _shards.Count == 0 ? [] : _shards.Append(main))
+        // The second post comes after the writes of the last batch, which the shard has queued by then.
+        Array.ForEach(_shards, static shard => shard.Post(() => shard.Post(shard.Stop)));
+        Array.ForEach(_shards, static shard => shard.Completion.Wait());
+        foreach (var shard in _shards.Length == 0 ? [] : _shards.Append(main))
         {
             foreach (var departed in ((SocketNetwork)shard.Network).Departed.Keys)
             {
@@ -53,14 +55,14 @@ internal sealed class NetworkShards(ShardHost main, ShardOptions options)
     {
         var shard = new ShardHost(options with
         {
-            Id = main.Id with { Index = _shards.Count + 1 },
+            Id = main.Id with { Index = _shards.Length + 1 },
             LogDirectories = [],
             RetainedBufferBytesMax =
                 Math.Min(NetLimits.NetworkShardRetainedBytes, options.Memory.CacheBytes / main.CoreCount),
             Trace = new ForwardedTrace(main),
         });
         shard.Start(static _ => { });
-        _shards.Add(shard);
+        _shards = [.. _shards, shard];
         _ = Watch(shard);
         return shard;
     }

@@ -2,6 +2,7 @@ using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Diagnostics;
+using System.Linq;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
@@ -24,6 +25,8 @@ public sealed class ShardHost : IShard
 {
     private readonly WorkQueue _queue = new();
     private readonly Inbox _inbox = new();
+    private readonly Outbox _outbox = new();
+    private readonly TurnMeter _turns = new();
     private readonly EventHeap<WorkItem> _timers = new();
     private readonly Dictionary<string, Prng> _streams = new(StringComparer.Ordinal);
     private readonly TaskCompletionSource<Exception?> _completion =
@@ -45,8 +48,6 @@ public sealed class ShardHost : IShard
     private Instant? _givesUpAt;           // at shutdown, the deadline for waiting for file descriptors
     private bool _isNowRead;               // _now is valid for the current unit of work
     private Instant _now;
-    private long _waitedTicks;
-    private int _unitsBetweenSockets;      // what is left of this turn's budget
 
     /// <summary>Creates the shard without starting its thread or opening its log directories.</summary>
     public ShardHost(ShardOptions options)
@@ -99,7 +100,7 @@ public sealed class ShardHost : IShard
 
     public int CoreCount => Environment.ProcessorCount;
 
-    public long BusyTicks => Now.Ticks - _waitedTicks;
+    public long BusyTicks => _turns.BusyTicks + Now.Ticks - _turns.BeganTicks;
 
     public INetwork Network => _network;
 
@@ -181,12 +182,7 @@ public sealed class ShardHost : IShard
 
     public IShard? StartNetworkShard() => _networkShards.Start();
 
-    public void SendTo(IShard other, Action message)
-    {
-        Invariant.Assert(IsOnShard);
-        StoreNumbers();    // the other shard may send a response at once
-        ((ShardHost)other).Post(message);
-    }
+    public void SendTo(IShard other, Action message) => SendTo((ShardHost)other, new ActionWork(message), 0);
 
     void IShard.PostAfterReceive(IWork work, long token)
     {
@@ -212,16 +208,18 @@ public sealed class ShardHost : IShard
     /// <summary>Clears the cached <see cref="Now"/>. Call this before every call into the engine.</summary>
     internal void BeginUnit() => _isNowRead = false;
 
-    /// <summary>
-    /// Runs the queued work between two sockets, so that another shard need not wait for the end of the turn.
-    /// </summary>
-    internal void ServeOtherShards()
+    /// <summary>Queues work for another shard. It leaves with the other messages of this turn.</summary>
+    internal void SendTo(ShardHost other, IWork work, long token)
     {
-        if (Id.Index > 0 || (_networkShards.AreStarted && !_inbox.IsEmpty))
-        {
-            _unitsBetweenSockets = RunQueue(_unitsBetweenSockets);
-        }
+        Invariant.Assert(IsOnShard);
+        _outbox.Add(other, new WorkItem(work, token));
     }
+
+    /// <summary>Returns the load of this shard and of its network shards. Thread-safe.</summary>
+    internal List<ShardLoad> ReadLoads() =>
+    [
+        .. _networkShards.Started.Prepend(this).Select(it => it._turns.Read(it.Id.Index, it.ReadWorkClock())),
+    ];
 
     /// <summary>Writes the <see cref="KeptNumbers"/> that have grown. Call this before every send.</summary>
     internal void StoreNumbers()
@@ -267,7 +265,8 @@ public sealed class ShardHost : IShard
     private void RunToTheEnd()
     {
         _threadId = Environment.CurrentManagedThreadId;
-        var error = FirstError(RunTurns, _network.Abandon, _networkShards.Stop, StopDisks, _poller.Dispose);
+        var error = FirstError(
+            RunTurns, _outbox.Send, _network.Abandon, _networkShards.Stop, StopDisks, _poller.Dispose);
         _completion.SetResult(error ?? Volatile.Read(ref _failureElsewhere));
     }
 
@@ -309,29 +308,41 @@ public sealed class ShardHost : IShard
     /// <summary>Runs one iteration of the loop. A boot action that never returns may call it.</summary>
     internal void Turn()
     {
+        RunDueWork();
+        _queue.OnReceiving();
+        var waitMs = WaitMs();
+        var endedTicks = ReadWorkClock();
+        _turns.End(endedTicks);
+        var ready = _poller.Wait(waitMs);
+        _turns.Begin(waitMs == 0 ? endedTicks : ReadWorkClock());
+        _inbox.BeAwake();
+        var pauseAtMs = Environment.TickCount64 + NetLimits.UnbrokenWorkMs;
+        for (var i = 0; i < ready && !_isStopping; i++)
+        {
+            if (i > 0 && Environment.TickCount64 > pauseAtMs)
+            {
+                RunDueWork();    // a crowd of ready sockets must not hold up timers and responses
+                pauseAtMs = Environment.TickCount64 + NetLimits.UnbrokenWorkMs;
+            }
+            if (_poller.TryReady(i, out var target, out var events))
+            {
+                target.OnReady(events);
+            }
+        }
+    }
+
+    private void RunDueWork()
+    {
         var budget = RunQueue(NetLimits.UnitsPerTurn);
         if (_queue.TryReleaseReceived())
         {
             RunQueue(budget);
         }
-        _unitsBetweenSockets = NetLimits.UnitsBetweenSockets;
         FireTimers();
+        StoreNumbers();    // another shard may send a response at once
+        _outbox.Send();
         _network.FlushDirty();
         StoreNumbers();
-        _queue.OnReceiving();
-        var waitMs = WaitMs();
-        var beganTicks = waitMs == 0 ? 0 : ReadWorkClock();
-        var ready = _poller.Wait(waitMs);
-        _waitedTicks += waitMs == 0 ? 0 : ReadWorkClock() - beganTicks;
-        _inbox.BeAwake();
-        for (var i = 0; i < ready && !_isStopping; i++)
-        {
-            if (_poller.TryReady(i, out var target, out var events))
-            {
-                target.OnReady(events);
-                ServeOtherShards();
-            }
-        }
     }
 
     /// <summary>Runs at most this many units of work, or fewer long ones. Returns the rest.</summary>
@@ -377,7 +388,7 @@ public sealed class ShardHost : IShard
     /// </summary>
     private int WaitMs()
     {
-        if (_isStopping || !_queue.IsEmpty || _network.HasDirty)
+        if (_isStopping || !_queue.IsEmpty || !_outbox.IsEmpty || _network.HasDirty)
         {
             return 0;
         }

@@ -69,6 +69,9 @@ public sealed class NodeHost : IAsyncDisposable
 
     internal NextStartReader NextStart { get; }
 
+    /// <inheritdoc cref="ShardHost.ReadLoads"/>
+    internal List<ShardLoad> ShardLoads => _shard.ReadLoads();
+
     /// <summary>Runs one decision of the registry at a time, which bounds the memory of parsers.</summary>
     private TaskFactory Parsing => field ??= new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
 

@@ -104,7 +104,6 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, ShardOption
         for (var i = 0; i < count && !shard.IsStopping; i++)
         {
             _dirty[i].Flush();
-            shard.ServeOtherShards();
         }
         _dirty.RemoveRange(0, count);
     }

@@ -34,8 +34,8 @@ internal static class PlantedHistoryBugs
         new("follower-refuses-batch-above-segment-bytes", ["V3"], [
             new(
                 "engine/Node/Followers/FollowedPartition.cs",
-                "if (!header.IsCrcValid",
-                "if (!header.IsCrcValid\n                || batch.Length > Log.Settings.SegmentBytes"),
+                "if (!(isChecked || header.IsCrcValid)",
+                "if (!(isChecked || header.IsCrcValid) || batch.Length > Log.Settings.SegmentBytes"),
         ]) { Replicas = 3 },
 
         // An observer keeps setting a timer for an election that it never starts (KAFKA-19605).

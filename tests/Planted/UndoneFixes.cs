@@ -56,6 +56,35 @@ internal static class UndoneFixes
                 "targets, ClusterQueries.ChangeTimeoutMs"),
         ]),
 
+        // Health reports a segment as unreadable, because it was deleted while a compaction began.
+        new("deleted-segment-stops-compaction", ["V8"], [
+            new(
+                "engine/Log/Cleaning/LogCompaction.cs",
+                "!_store.Segments.Contains(segment)",
+                "segment.SizeBytes < 0"),
+        ]),
+
+        // A broker that is cut off, and knows only fenced others, denies the first schema of the cluster.
+        new("cut-off-broker-denies-the-first-schema", ["schema-kept"], [
+            new(
+                "engine/Node/Registry/Topic/MetadataConfirmation.cs",
+                "!await HearsController()",
+                "fenced.Count < 0"),
+        ]),
+
+        // A clone's broker fetches metadata from its own controller, but registers with the original.
+        new("clone-registers-with-its-original", ["K18"], [
+            new(
+                "engine/Node/Metadata/ControllerLink.cs",
+                "|| _quorum.Avoids(_metadata.Controller, endpoint.Address)",
+                ""),
+        ]),
+
+        // The check of a stop is silent about a partition whose ISR the node joins just before it stops.
+        new("stop-check-misses-a-joining-replica", ["V9"], [
+            new("engine/Node/Maintenance/Stopping/StopCheck.cs", "_verdict.AlreadyShort.Add(name);", ""),
+        ]),
+
         // In a clone, a broker that was unregistered registers at once, and fetches from the original.
         new("unregistered-broker-of-a-clone", ["K18"], [
             new(

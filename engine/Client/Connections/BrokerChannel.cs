@@ -20,7 +20,6 @@ namespace Testbed.Client;
 /// </remarks>
 internal sealed class BrokerChannel : IConnectionSink
 {
-    private readonly IConnection _connection;
     private readonly IChannelOwner _owner;
     private readonly ConnectionOptions _options;
     private readonly Queue<PendingRequest> _inFlight = new();
@@ -31,7 +30,7 @@ internal sealed class BrokerChannel : IConnectionSink
 
     public BrokerChannel(IShard shard, IConnection connection, IChannelOwner owner, ConnectionOptions options)
     {
-        _connection = connection;
+        Connection = connection;
         _owner = owner;
         _options = options;
         _nextCorrelationId = shard.Knobs.FirstCorrelationId;
@@ -39,12 +38,17 @@ internal sealed class BrokerChannel : IConnectionSink
         _writer = new WireWriter(shard.Buffers);
     }
 
+    /// <summary>The socket, or its stand-in while another shard has it.</summary>
+    public IConnection Connection { get; set; }
+
+    public FrameAssembler Frames => _assembler;
+
     public bool IsEnded => _isEnded;
 
     public bool HasRoom => !_isEnded && _inFlight.Count < _options.InFlightMax
-        && _connection.UnsentBytes < _options.UnsentBytesMax;
+        && Connection.UnsentBytes < _options.UnsentBytesMax;
 
-    public string? TlsProblem => _connection.TlsProblem;
+    public string? TlsProblem => Connection.TlsProblem;
 
     /// <summary>Requests that were sent and have no response yet, oldest first.</summary>
     public IReadOnlyCollection<PendingRequest> InFlight => _inFlight;
@@ -71,7 +75,7 @@ internal sealed class BrokerChannel : IConnectionSink
     {
         if (!_isEnded)
         {
-            _connection.Close(reason);
+            Connection.Close(reason);
             End(reason);
         }
     }
@@ -87,6 +91,24 @@ internal sealed class BrokerChannel : IConnectionSink
             {
                 HandleResponse(frame);
             }
+        }
+        catch (MalformedMessageException)
+        {
+            Close(CloseReason.Malformed);
+        }
+    }
+
+    /// <summary>Called instead of <see cref="OnReceived"/> while another shard has the socket.</summary>
+    public void OnFrame(Frame frame)
+    {
+        if (_isEnded)
+        {
+            frame.Buffer.Release();
+            return;
+        }
+        try
+        {
+            HandleResponse(frame);
         }
         catch (MalformedMessageException)
         {
@@ -122,7 +144,7 @@ internal sealed class BrokerChannel : IConnectionSink
         var header =
             new RequestHeader { CorrelationId = request.CorrelationId, ClientId = _options.ClientId };
         RequestFrame.Write(_writer, header, request.Request, request.Version);
-        _writer.SendTo(_connection);
+        _writer.SendTo(Connection);
         _writer.Release();
     }
 
@@ -155,7 +177,10 @@ internal sealed class BrokerChannel : IConnectionSink
             {
                 return null;
             }
-            request.Read(ref reader);
+            if (frame.Buffer.Loan is not IDecodedResponse decoded || !request.TryTake(decoded))
+            {
+                request.Read(ref reader);
+            }
             request.Buffer = request.Terms.BorrowsBuffer ? frame.Buffer.Retain() : null;
             return _inFlight.Dequeue();
         }
@@ -164,6 +189,15 @@ internal sealed class BrokerChannel : IConnectionSink
             frame.Buffer.Release();
         }
     }
+}
+
+/// <summary>The loan of a frame that the lending shard has tried to decode.</summary>
+internal interface IDecodedResponse
+{
+    /// <summary>It refers to the frame's bytes. Null if they are no response of the expected kind.</summary>
+    IResponse? Response { get; }
+
+    short Version { get; }
 }
 
 /// <summary>Receives the events of a <see cref="BrokerChannel"/>.</summary>

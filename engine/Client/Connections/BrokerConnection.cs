@@ -79,6 +79,9 @@ public sealed class BrokerConnection : IConnectionHost, IChannelOwner, IDeadline
     /// <summary>True if no request is pending.</summary>
     public bool IsUnused => _deadlines.Count == 0;
 
+    /// <summary>Null unless the connection is open and logged in.</summary>
+    internal BrokerChannel? Channel => IsReady ? _channel : null;
+
     private bool IsReady => _setup is { IsDone: true };
 
     /// <summary>

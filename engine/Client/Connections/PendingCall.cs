@@ -20,6 +20,12 @@ internal sealed class PendingCall<TResponse>(IShard shard, IRequest request, Req
         reader.RequireEnd();
     }
 
+    public override bool TryTake(IDecodedResponse decoded)
+    {
+        _response = Terms.BorrowsBuffer && decoded.Version == Version ? decoded.Response as TResponse : null;
+        return _response is not null;
+    }
+
     protected override void OnFinished() =>
         Done.Complete(RequestOutcome<TResponse>.Responded(_response, Version) with { Buffer = Buffer });
 

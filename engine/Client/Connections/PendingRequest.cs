@@ -40,6 +40,9 @@ internal abstract class PendingRequest(IRequest request, RequestOptions terms)
     /// </summary>
     public abstract void Read(ref WireReader reader);
 
+    /// <summary>Replaces <see cref="Read"/> if the response has this request's API and version.</summary>
+    public virtual bool TryTake(IDecodedResponse decoded) => false;
+
     /// <summary>
     /// Completes the request after its response was parsed, or after sending if it expects no response.
     /// </summary>

@@ -99,6 +99,11 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
         // Batches written while this method awaits are left for the next fetch.
         var written = segment.SizeBytes;
         var exact = segment.PositionOf(request.From);
+        var stop = exact >= 0 && request.Bound < segment.EndOffset ? segment.PositionOf(request.Bound) : -1;
+        if (stop > exact && stop - exact <= request.MaxBytes)
+        {
+            return Finding.Of(exact, stop);    // a consumer that reads up to a recent high watermark
+        }
         var near = exact >= 0
             ? new OffsetPosition(segment.BaseOffset, exact)
             : segment.Indexes!.Offsets.FloorByOffset(request.From);

@@ -4,7 +4,6 @@ using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Requests;
 using Testbed.Node.Requests.Quotas;
-using Testbed.Node.Requests.Relaying;
 using Testbed.Node.Requests.Security;
 using Testbed.Node.Settings;
 
@@ -31,7 +30,7 @@ internal static class ListenerBinding
             Authorizer = node.Security.Authorizer,
             Quotas = quotas,
             Limits = quotas is null ? null : new ConnectionLimits(node, quotas.BurstMs),
-            Balancer = quotas is null ? null : ShardBalancer.Of(node.Shard, node.Settings),
+            Balancer = quotas is null ? null : node.Balancer,
         };
         for (var i = 0; i < listeners.Count; i++)
         {

@@ -337,6 +337,7 @@ internal sealed class FollowedPartition(
     /// </summary>
     private bool Append(Memory<byte> bytes, Lease buffer, EpochGaps? gaps)
     {
+        var isChecked = buffer.Loan is RelayedFetchResponse { HasValidBatches: true };
         while (true)
         {
             var frame = BatchFrame.Of(bytes.Span);
@@ -346,7 +347,7 @@ internal sealed class FollowedPartition(
             }
             var batch = bytes[..(int)frame.SizeBytes];
             var header = new RecordBatch(batch.Span);
-            if (!header.IsCrcValid
+            if (!(isChecked || header.IsCrcValid)
                 || header.BaseOffset < Log.EndOffset.Value
                 || header.PartitionLeaderEpoch < Log.Epochs.Latest.Value
                 || header.PartitionLeaderEpoch > epoch.Value)

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
@@ -24,6 +25,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     private readonly int _bytesMax = node.Settings.Values.Get(Setting.Replica.FetchResponseMaxBytes);
     private readonly long _timeoutMs = node.Settings.Values.Period(Setting.Replica.SocketTimeoutMs);
     private BrokerConnection _connection = Connect(node, leader);
+    private FollowerSocket? _socket;    // of the connection that has brought the last response
     private bool _isWaiting;    // a fetch is in flight and may wait for replica.fetch.wait.max.ms
     private bool _isRunning;
     private bool _isClosed;
@@ -125,6 +127,10 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     /// </summary>
     private async EngineTask<bool> FetchOnce()
     {
+        if (_socket is { IsMoving: true })
+        {
+            await _socket.Move();
+        }
         await Next.FinishPendingWrites();
         var request = new FetchRequest
         {
@@ -155,9 +161,20 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
             return isInterrupted
                 || (response is not null && ClientFetchSession.IsSessionError(response.ErrorCode));
         }
+        ReportLoad(response, outcome.Version);
         await Take(response, outcome.Buffer!);
         outcome.Buffer!.Release();
         return true;
+    }
+
+    private void ReportLoad(FetchResponse response, short version)
+    {
+        if (node.Balancer is { } balancer && _connection.Channel is { } channel)
+        {
+            _socket = _socket?.Channel == channel ? _socket : new(node, balancer, channel, version);
+            _socket.OnFetched(response.Responses.Sum(
+                static topic => topic.Partitions.Sum(static part => (long)part.Records.SizeBytes)));
+        }
     }
 
     /// <summary>Never rounds down to 0, otherwise fetches spin in a backoff's last millisecond.</summary>
@@ -169,6 +186,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         Next.LacksSession = response.SessionId == 0;
         var isAllTaken = true;
         var isDenied = false;
+        List<EngineTask<bool>>? running = null;
         foreach (var topic in response.Responses)
         {
             foreach (var result in topic.Partitions)
@@ -193,14 +211,20 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
                 {
                     node.FollowerThrottle.Spend(result.Records.Memory.Length);
                 }
-                var isSuccess = result.ErrorCode == ErrorCode.OffsetOutOfRange
-                    ? await LeaderRange.Of(part, node, _connection) is { } range
-                        && part.IsCurrent
-                        && await part.HandleOutOfRange(range)
-                    : await part.Apply(result, buffer, _connection);
-                part.OnApplied(isSuccess);
-                isAllTaken &= result.ErrorCode != ErrorCode.None || (isSuccess && part.IsCurrent);
+                if (buffer.Loan is null)
+                {
+                    isAllTaken &= await Apply(part, result, buffer);
+                }
+                else
+                {
+                    // Each write goes to the network shard and back, so the partitions must share that way.
+                    (running ??= []).Add(Apply(part, result, buffer));
+                }
             }
+        }
+        foreach (var applied in running ?? [])
+        {
+            isAllTaken &= await applied;
         }
         if (isDenied)
         {
@@ -211,5 +235,18 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
             // Reset the fetch session, because an incremental response would not repeat the skipped data.
             _session.OnResponse(null);
         }
+    }
+
+    /// <summary>Returns false if records or offsets of the response were not taken.</summary>
+    private async EngineTask<bool> Apply(
+        FollowedPartition part, FetchResponsePartitionData result, Lease buffer)
+    {
+        var isSuccess = result.ErrorCode == ErrorCode.OffsetOutOfRange
+            ? await LeaderRange.Of(part, node, _connection) is { } range
+                && part.IsCurrent
+                && await part.HandleOutOfRange(range)
+            : await part.Apply(result, buffer, _connection);
+        part.OnApplied(isSuccess);
+        return result.ErrorCode != ErrorCode.None || (isSuccess && part.IsCurrent);
     }
 }

@@ -66,7 +66,16 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
     /// </summary>
     public void Watch(IPartitionWatcher watcher, bool isFollower) => Watchers(isFollower).Add(watcher);
 
-    public void Unwatch(IPartitionWatcher watcher, bool isFollower) => Watchers(isFollower).Remove(watcher);
+    public void Unwatch(IPartitionWatcher watcher, bool isFollower)
+    {
+        // The oldest fetch leaves when its time is up, and the newest when all are woken.
+        var watchers = Watchers(isFollower);
+        var index = watchers is [var oldest, ..] && oldest == watcher ? 0 : watchers.LastIndexOf(watcher);
+        if (index >= 0)
+        {
+            watchers.RemoveAt(index);
+        }
+    }
 
     /// <summary>
     /// Counts the uncommitted records from before a restart, so that their commit wakes waiting fetches.

@@ -106,18 +106,19 @@ public sealed class Exchange
     /// <exception cref="MalformedMessageException">The body is malformed or exceeds a limit.</exception>
     internal IRequest? Decode()
     {
-        var reader = new WireReader(Body) { EntriesMax = Bounds.EntriesMax };
         IRequest request;
-        try
+        if (Relayed?.TakeDecoded() is { } decoded && decoded.EntryCount <= Bounds.EntriesMax)
         {
-            request = ApiCatalogue.ReadRequest(Head.Api.Key, ref reader, Version);
+            (request, _decodedBytes) = (decoded.Request, decoded.EntryCount * MemoryBudget.EntryBytes);
         }
-        catch (Exception error) when (error is not MalformedMessageException)
+        else if (DecodeHere() is { } own)
         {
-            Fail("request", error);
+            request = own;
+        }
+        else
+        {
             return null;
         }
-        _decodedBytes = reader.EntryCount * MemoryBudget.EntryBytes;
         _connection.Memory.AddDecoded(_decodedBytes);
         if (Bounds.Connections.RefusalOf(RequestBytes + _decodedBytes) is { } refusal)
         {
@@ -248,6 +249,22 @@ public sealed class Exchange
 
     /// <summary>Completes without a response, because the request body was malformed.</summary>
     internal void Discard() => Finish();
+
+    private IRequest? DecodeHere()
+    {
+        var reader = new WireReader(Body) { EntriesMax = Bounds.EntriesMax };
+        try
+        {
+            var request = ApiCatalogue.ReadRequest(Head.Api.Key, ref reader, Version);
+            _decodedBytes = reader.EntryCount * MemoryBudget.EntryBytes;
+            return request;
+        }
+        catch (Exception error) when (error is not MalformedMessageException)
+        {
+            Fail("request", error);
+            return null;
+        }
+    }
 
     private async EngineTask DisconnectLater()
     {

@@ -11,6 +11,7 @@ using Testbed.Node.Quorum;
 using Testbed.Node.Replication;
 using Testbed.Node.Requests.Bounds;
 using Testbed.Node.Requests.Monitoring;
+using Testbed.Node.Requests.Relaying;
 using Testbed.Node.Requests.Security;
 using Testbed.Node.Settings;
 using Testbed.Node.Tiers;
@@ -22,6 +23,7 @@ namespace Testbed.Node.Requests;
 public sealed class NodeContext
 {
     private readonly Dictionary<string, TopicSettings> _topicSettings = new(StringComparer.Ordinal);
+    private TopicSettings? _inherited;
     private BrokerValues? _values;
 
     // The dynamic configs that _values was built from: per-broker in _own, cluster-wide in _ofAll.
@@ -44,6 +46,8 @@ public sealed class NodeContext
         NewProducers = new ProducerRoom(shard, State);
         Loggers = new BrokerLoggers(this);
         Tiers = new TieredStorage(Partitions);
+        Balancer = ShardBalancer.Of(shard, settings);
+        LongWork = new LongWork(shard);
     }
 
     public IShard Shard { get; }
@@ -71,6 +75,11 @@ public sealed class NodeContext
     internal BrokerLoggers Loggers { get; }
 
     internal TieredStorage Tiers { get; }
+
+    /// <summary>Null if the broker has only its main shard.</summary>
+    internal ShardBalancer? Balancer { get; }
+
+    internal LongWork LongWork { get; }
 
     internal MetadataQuorum? Quorum { get; set; }
 
@@ -136,8 +145,10 @@ public sealed class NodeContext
     {
         if (!_topicSettings.TryGetValue(topic, out var settings))
         {
-            settings = new TopicSettings(
-                ConfigsOf(topic), Values.InForce, Shard.Memory, isPruned: topic == TopicNames.ShareState);
+            var (own, isPruned) = (ConfigsOf(topic), topic == TopicNames.ShareState);
+            settings = own.IsEmpty && !isPruned
+                ? InheritedSettings(own)
+                : new TopicSettings(own, Values.InForce, Shard.Memory, isPruned);
             _topicSettings.Add(topic, settings);
         }
         return settings;
@@ -228,6 +239,12 @@ public sealed class NodeContext
             ForgetSettingsOf(topic);
         }
     }
+
+    /// <summary>All topics without settings of their own share one object.</summary>
+    private TopicSettings InheritedSettings(ImmutableSortedDictionary<string, string> none) =>
+        _inherited = _inherited?.IsOf(none, Values.InForce) == true
+            ? _inherited
+            : new TopicSettings(none, Values.InForce, Shard.Memory);
 
     private ImmutableSortedDictionary<string, string> ConfigsOf(string topic) =>
         Image.Configs(new ConfigResource(ConfigResourceType.Topic, topic));

@@ -21,7 +21,7 @@ namespace Testbed.Node.Requests;
 /// sees its own changes in order. The exception is a Produce that follows only pending Produce requests. It
 /// starts immediately, so that pipelined appends wait concurrently.
 /// </remarks>
-internal sealed class ServerConnection : IConnectionSink, IWork
+internal sealed class ServerConnection : IMovableConnection, IWork
 {
     private readonly IShard _shard;
     private readonly ServedApis _served;
@@ -99,14 +99,28 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     public bool IsMuted => _mute is { IsOn: true };
 
+    public bool IsLoggedIn => Login.Peer is not null;
+
+    public bool HasRoomForRelay => Bounds.Connections.HasRoomForRelay;
+
     private PartialRequests.Share Share => field ??= new(this);
 
     private bool IsMoving => _mover is { IsMoving: true };
 
     public void AllowMoves(ShardBalancer balancer) => _mover = new(this, _connection, _frames, balancer);
 
-    /// <summary>Continues on a paused connection, after the socket has changed its shard.</summary>
-    public void Use(IConnection connection) => (_connection, _isReadingPaused) = (connection, true);
+    public RelayTerms TermsOn(IShard network)
+    {
+        var validator = new EarlyValidator(network, _shard);
+        return new((frame, main) => new RelayedRequest(frame, network, main, validator))
+        {
+            ReportsEachReceive = Partials is not null,
+            LimitsLentFrames = true,
+        };
+    }
+
+    public void Use(IConnection connection) =>
+        (_connection, _isReadingPaused, Memory.IsRelayed) = (connection, true, connection is MainEnd);
 
     /// <summary>Neither reads nor starts requests for this time. Running requests continue.</summary>
     public void Mute(int ms)
@@ -128,11 +142,10 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         Serve();
     }
 
-    /// <summary>Called instead of <see cref="OnReceived"/> while a network shard has the socket.</summary>
-    public void OnRelayed(RelayedRequest[] requests)
+    public void OnRelayed(RelayedFrame[] frames)
     {
         LastActive = _shard.Now;
-        foreach (var request in requests)
+        foreach (var request in frames)
         {
             Enqueue(request.Borrowed);
         }

@@ -37,6 +37,7 @@ internal static class PacedDraw
         nameof(Knobs.ReversesTransactions), nameof(Knobs.ShareLockHalvings), nameof(Knobs.SharePruneMs),
         nameof(Knobs.FirstProducerEpoch), nameof(Knobs.FirstCorrelationId), nameof(Knobs.FirstSequence),
         nameof(Knobs.FirstProducerId), nameof(Knobs.FirstLeaderEpoch), nameof(Knobs.FollowerListMaxAgeMs),
+        nameof(Knobs.EntriesWithoutPause), nameof(Knobs.WokenFetchesPerTurn),
     ];
 
     public static bool Allows(PlanFeature feature) => Features.Contains(feature.Name);

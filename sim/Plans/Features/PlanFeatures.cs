@@ -80,7 +80,10 @@ internal static class PlanFeatures
         },
         new("connection-limits", OneIn: 16, SettingsDraw.LimitConnections),
         new("high-offsets", OneIn: 4, HighOffsets.AddTo),
-        new("knobs", OneIn: 2, PlanKnobs.AddTo),
+        new("knobs", OneIn: 2, PlanKnobs.AddTo)
+        {
+            Marks = [new("long-work-paused", 500), new("woken-fetch-queued", 500)],
+        },
         new("resting-partitions", OneIn: 2, PlanKnobs.LetPartitionsRest)
         {
             Marks = [new("follower-roused", 500), new("consumer-roused", 500)],
@@ -95,7 +98,10 @@ internal static class PlanFeatures
         {
             Marks = RegistryDraw.Marks,
         },
-        new(Shards, OneIn: 2, static (plan, _) => PlanDraw.WithShards(plan, ShardsMax)),
+        new(Shards, OneIn: 2, static (plan, _) => PlanDraw.WithShards(plan, ShardsMax))
+        {
+            Marks = [new("connection-relayed", 500), new("follower-relayed", 500)],
+        },
         new("windows", OneIn: 8, WindowsDraw.AddTo)
         {
             Marks = [new("file-in-use", 500), new("directory-move-undone", 2_000)],

@@ -17,6 +17,7 @@ internal static class ThreadScenarios
     public static IReadOnlyDictionary<string, Action> All { get; } = new Dictionary<string, Action>
     {
         ["posts"] = Posts,
+        ["batches"] = Batches,
         ["disk-jobs"] = DiskJobs,
         ["disk-stop"] = DiskStop,
         ["disk-failure"] = DiskFailure,
@@ -38,6 +39,27 @@ internal static class ThreadScenarios
         shard.Post(() => seen += "c");
         shard.StopWhen(() => seen.Length >= 4);
         Specification.Assert(seen is "xabc" or "axbc" or "abxc", "the posts ran as {0}", seen);
+    }
+
+    /// <summary>Two shards exchange batches of messages. Each message runs once, in its order.</summary>
+    private static void Batches()
+    {
+        var seen = "";
+        var other = TestShard.Start(static _ => { });
+        var main = TestShard.Start(shard =>
+        {
+            Ask("a", () => Ask("c", static () => { }));
+            Ask("b", static () => { });
+
+            void Ask(string name, Action then) => shard.SendTo(other, () => other.SendTo(shard, () =>
+            {
+                seen += name;
+                then();
+            }));
+        });
+        main.StopWhen(() => seen.Length >= 3);
+        other.StopWhen(static () => true);
+        Specification.Assert(seen is "abc", "the messages ran as {0}", seen);
     }
 
     /// <summary>Jobs complete on the shard in their order, also after the disk thread was idle.</summary>

@@ -1,3 +1,4 @@
+using System.Linq;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
 using Xunit;
@@ -16,5 +17,17 @@ public sealed class ShardedRunTests
         var run = new PlanRun(PlanDraw.WithShards(PlanDraw.Of(seed, durationMs: 3_000, replicasMax: 3), 4));
         Assert.Null(run.Run().Violation);
         Assert.Contains("connection-relayed", run.World.Trace.Marks.Keys);
+    }
+
+    [Fact]
+    public void Followers_fetch_and_write_on_network_shards()
+    {
+        var plan = Enumerable.Range(1, 50)
+            .Select(static seed => PlanDraw.Of((ulong)seed, durationMs: 3_000, replicasMax: 3))
+            .Select(static it => PlanDraw.WithShards(it, 4))
+            .First(static it => it.Topics[0].Replicas == 3);
+        var run = new PlanRun(plan);
+        Assert.Null(run.Run().Violation);
+        Assert.Contains("follower-relayed", run.World.Trace.Marks.Keys);
     }
 }

@@ -14,6 +14,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
     private readonly NodeContext _node;
     private readonly FetchSessions _sessions;
     private readonly DeadlineQueue<FetchRun> _waiting;
+    private readonly WokenFetches _woken;
 
     public FetchHandler(NodeContext node)
     {
@@ -25,6 +26,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         };
         node.State.FetchSessionBytes = () => _sessions.SizeBytes;
         _waiting = new DeadlineQueue<FetchRun>(node.Shard, this);
+        _woken = new WokenFetches(node.Shard);
     }
 
     void IDeadlineSink<FetchRun>.OnDeadline(FetchRun row) => row.OnDeadline();
@@ -44,7 +46,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             exchange.Respond(new FetchResponse { ErrorCode = context.Error });
             return;
         }
-        new FetchRun(_node, _waiting, exchange, request, context).Start();
+        new FetchRun(_node, _waiting, exchange, request, context) { Crowd = _woken }.Start();
     }
 
     /// <summary>
@@ -99,6 +101,8 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             };
             _minBytes = Math.Min(request.MinBytes, limit);
         }
+
+        internal required WokenFetches Crowd { get; init; }
 
         internal FetchContext Context => _context;
 
@@ -200,7 +204,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             {
                 _node.Shard.PostAfterReceive(this, 0);
             }
-            else
+            else if (!IsQueued())
             {
                 _ = ReadThenRespond();
             }
@@ -212,9 +216,15 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             {
                 MarkIfRoused();
                 StopWaiting();
-                _ = ReadThenWait();
+                if (!IsQueued())
+                {
+                    _ = ReadThenWait();
+                }
             }
         }
+
+        /// <summary>A follower never waits behind consumers, because writes wait for it.</summary>
+        private bool IsQueued() => !_reading.IsReplica && Crowd.TryQueue(this);
 
         private void MarkIfRoused()
         {

@@ -16,6 +16,8 @@ namespace Testbed.Node.Requests.Reading;
 /// </summary>
 public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<DescribeConfigsRequest>
 {
+    private const int EntriesPerTopic = 40;    // about
+
     private int EntriesMax => (int)long.Min(
         Limits.ConfigEntriesPerResponse, node.Shard.Memory.CacheBytes / MemoryBudget.EntryBytes);
 
@@ -26,6 +28,31 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
 
     protected override void Handle(Exchange exchange, DescribeConfigsRequest request)
     {
+        var topics = new DescribedConfigs();
+        if (node.LongWork.IsLong((long)request.Resources.Count * EntriesPerTopic))
+        {
+            var steps = Prepare(exchange.Version, request, topics);
+            node.LongWork.Add(exchange, steps, () => Respond(exchange, request, topics));
+        }
+        else
+        {
+            Respond(exchange, request, topics);
+        }
+    }
+
+    /// <summary>Describes each topic once. The <see cref="ConfigAllowance"/> bounds all other work.</summary>
+    private IEnumerable<int> Prepare(short version, DescribeConfigsRequest request, DescribedConfigs topics)
+    {
+        var named = request.Resources.Where(static it => it.ResourceType == (sbyte)ConfigResourceType.Topic);
+        foreach (var resource in named.DistinctBy(static it => it.ResourceName))
+        {
+            Describe(resource, version, request, topics, out _);
+            yield return EntriesPerTopic;
+        }
+    }
+
+    private void Respond(Exchange exchange, DescribeConfigsRequest request, DescribedConfigs topics)
+    {
         var response = new DescribeConfigsResponse();
         var allowance = new ConfigAllowance(EntriesMax);
         foreach (var resource in request.Resources)
@@ -33,9 +60,11 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
             var named = new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName);
             var error = AdminError.Denial(exchange.Access, named)
                 ?? (allowance.Admits(named) ? null : TooMany);
+            var entryCount = 0;
             response.Results.Add(error is null
-                ? Describe(resource, exchange.Version, request, allowance)
+                ? Describe(resource, exchange.Version, request, topics, out entryCount)
                 : Refused(resource, error));
+            allowance.OnDescribed(entryCount);    // an entry that the keys leave out has taken its time too
         }
         exchange.Respond(response);
     }
@@ -53,8 +82,10 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
         DescribeConfigsRequestResource resource,
         short version,
         DescribeConfigsRequest request,
-        ConfigAllowance allowance)
+        DescribedConfigs topics,
+        out int entryCount)
     {
+        entryCount = 0;
         var result = new DescribeConfigsResponseResult
         {
             ResourceType = resource.ResourceType,
@@ -68,17 +99,16 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
             result.ErrorMessage = error.Code == ErrorCode.UnknownTopicOrPartition ? null : error.Message;
             return result;
         }
-        var keys = resource.ConfigurationKeys?.ToHashSet(StringComparer.Ordinal);
-        foreach (var entry in MetadataVersions.Listed(node.Image, entries))
-        {
-            allowance.OnDescribed(1);    // an entry that the keys leave out has taken its time too
+        var listed =
+            MetadataVersions.Listed(node.Image, entries).Select(it => ToResponse(it, version, request));
+        var all = resource.ResourceType == (sbyte)ConfigResourceType.Topic
+            ? topics.Of(node, resource.ResourceName, listed)
+            : [.. listed];
 
-            // A null or empty key list requests all configs.
-            if (keys is not { Count: > 0 } || keys.Contains(entry.Name))
-            {
-                result.Configs.Add(ToResponse(entry, version, request));
-            }
-        }
+        // A null or empty key list requests all configs.
+        var keys = resource.ConfigurationKeys?.ToHashSet(StringComparer.Ordinal);
+        result.Configs = keys is { Count: > 0 } ? all.FindAll(it => keys.Contains(it.Name)) : all;
+        entryCount = all.Count;
         return result;
     }
 

@@ -29,6 +29,43 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
             exchange.Respond(refusal);
             return;
         }
+        var query = new Query(request, exchange.Access, new OnlineReplicas(_node, exchange.ListenerIndex));
+        var isAll = request.Topics is null || (exchange.Version == 0 && request.Topics.Count == 0);
+        var named = isAll ? _node.Image.Topics : request.Topics!.Select(Find).OfType<TopicImage>();
+        if (_node.LongWork.IsLong(isAll ? _node.Image.ReplicaCount : named.Sum(PartitionCountOf)))
+        {
+            var steps = Prepare(named, query);
+            _node.LongWork.Add(exchange, steps, () => Respond(exchange, Renewed(query), isAll));
+        }
+        else
+        {
+            Respond(exchange, query, isAll);
+        }
+    }
+
+    private static long PartitionCountOf(TopicImage topic) => topic.Partitions.Count;
+
+    private TopicImage? Find(MetadataRequestTopic asked) =>
+        asked.TopicId.IsZero ? _node.Image.Topic(asked.Name!) : _node.Image.Topic(asked.TopicId);
+
+    private IEnumerable<int> Prepare(IEnumerable<TopicImage> topics, Query query)
+    {
+        foreach (var topic in topics.DistinctBy(static it => it.Id))
+        {
+            if (query.Access.Covers(AclResource.Topic, topic.Name))
+            {
+                query.Prepared[topic.Id] = new(topic, PartitionsOf(topic, query));
+            }
+            yield return 1 + topic.Partitions.Count;
+        }
+    }
+
+    /// <summary>Drops the prepared partitions if a broker has changed during a pause.</summary>
+    private Query Renewed(Query query) =>
+        query.Online.IsCurrent ? query : new Query(query.Request, query.Access, query.Online.Renewed());
+
+    private void Respond(Exchange exchange, Query query, bool isAll)
+    {
         var response = new MetadataResponse
         {
             ClusterId = _node.ClusterId,
@@ -44,8 +81,8 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
                 Rack = broker.Rack,
             });
         }
-        AddTopics(response, exchange, request);
-        if (request.IncludeClusterAuthorizedOperations)
+        AddTopics(response, query, isAll);
+        if (query.Request.IncludeClusterAuthorizedOperations)
         {
             response.ClusterAuthorizedOperations = exchange.Access.OperationsOn(AclResource.Cluster);
         }
@@ -79,10 +116,8 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
         return response;
     }
 
-    private void AddTopics(MetadataResponse response, Exchange exchange, MetadataRequest request)
+    private void AddTopics(MetadataResponse response, Query query, bool isAll)
     {
-        var query = new Query(request, exchange.Access, new OnlineReplicas(_node, exchange.ListenerIndex));
-        var isAll = request.Topics is null || (exchange.Version == 0 && request.Topics.Count == 0);
         if (isAll)
         {
             response.Topics.AddRange(_node.Image.Topics
@@ -91,7 +126,7 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
                 .Select(topic => Describe(topic, query)));
             return;
         }
-        foreach (var asked in request.Topics!.DistinctBy(static topic => (topic.TopicId, topic.Name)))
+        foreach (var asked in query.Request.Topics!.DistinctBy(static topic => (topic.TopicId, topic.Name)))
         {
             var name = asked.TopicId.IsZero ? asked.Name : null;
             response.Topics.Add(
@@ -168,21 +203,30 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
             ? new NodeId(only)
             : partition.Leader;
 
-    private MetadataResponseTopic Describe(TopicImage topic, Query query)
+    private MetadataResponseTopic Describe(TopicImage topic, Query query) => new()
     {
-        var described = new MetadataResponseTopic
+        Name = topic.Name,
+        TopicId = topic.Id,
+        IsInternal = TopicNames.IsInternal(topic.Name),
+        TopicAuthorizedOperations = query.Request.IncludeTopicAuthorizedOperations
+            ? query.Access.OperationsOn(AclResource.Topic, topic.Name)
+            : RequestAccess.NotAsked,
+        Partitions = PartitionsOf(topic, query),
+    };
+
+    private List<MetadataResponsePartition> PartitionsOf(TopicImage topic, Query query)
+    {
+        var count = int.Min(topic.Partitions.Count, _node.Visibility.PartitionCount(topic));
+        if (query.Prepared.TryGetValue(topic.Id, out var prepared)
+            && ReferenceEquals(prepared.Topic, topic) && prepared.Partitions.Count == count)
         {
-            Name = topic.Name,
-            TopicId = topic.Id,
-            IsInternal = TopicNames.IsInternal(topic.Name),
-            TopicAuthorizedOperations = query.Request.IncludeTopicAuthorizedOperations
-                ? query.Access.OperationsOn(AclResource.Topic, topic.Name)
-                : RequestAccess.NotAsked,
-        };
-        foreach (var partition in topic.Partitions.Take(_node.Visibility.PartitionCount(topic)))
+            return prepared.Partitions;
+        }
+        var described = new List<MetadataResponsePartition>(count);
+        foreach (var partition in topic.Partitions.Take(count))
         {
             var leader = AdvertisedLeader(partition);
-            described.Partitions.Add(new MetadataResponsePartition
+            described.Add(new MetadataResponsePartition
             {
                 ErrorCode = leader == NodeId.None ? ErrorCode.LeaderNotAvailable : ErrorCode.None,
                 PartitionIndex = partition.Index,
@@ -197,30 +241,11 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
     }
 
     /// <summary>The values that all topics of one request share.</summary>
-    private sealed record Query(MetadataRequest Request, RequestAccess Access, OnlineReplicas Online);
-}
-
-/// <summary>
-/// Computes the OfflineReplicas lists for one response. As in Kafka, a replica is offline if its log
-/// directory has failed, or if its broker is unregistered, fenced or lacks the client's listener.
-/// </summary>
-internal sealed class OnlineReplicas(NodeContext node, int listenerIndex)
-{
-    private readonly Dictionary<int, BrokerImage> _brokers = BrokerAddresses.For(node, listenerIndex)
-        .ToDictionary(static row => row.Broker.Id.Value, static row => row.Broker);
-
-    /// <summary>Returns the node ids of the partition's offline replicas, in replica order.</summary>
-    public List<int> MissingOf(PartitionImage partition)
+    private sealed record Query(MetadataRequest Request, RequestAccess Access, OnlineReplicas Online)
     {
-        List<int> missing = [];
-        for (var i = 0; i < partition.Replicas.Count; i++)
-        {
-            var replica = partition.Replicas[i];
-            if (!_brokers.TryGetValue(replica, out var broker) || !broker.HasOnline(partition.Directories[i]))
-            {
-                missing.Add(replica);
-            }
-        }
-        return missing;
+        public Dictionary<Uuid, PreparedTopic> Prepared { get; } = [];
     }
+
+    /// <summary>A topic as it was before a pause, and its partitions as they were described then.</summary>
+    private sealed record PreparedTopic(TopicImage Topic, List<MetadataResponsePartition> Partitions);
 }

@@ -25,7 +25,15 @@ internal sealed class ConnectionAccount
     /// <summary>The memory that the partial request still needs.</summary>
     public long MissingBytes => _waitingBytes + _partial.FinalBytes - _inputBytes;
 
-    public bool IsRelayed { get; set; }
+    public bool IsRelayed
+    {
+        get;
+        set
+        {
+            _all.RelayedCount += field == value ? 0 : value ? 1 : -1;
+            field = value;
+        }
+    }
 
     /// <summary>True once a follower has fetched on this connection.</summary>
     public bool IsOfFollower { get; set; }

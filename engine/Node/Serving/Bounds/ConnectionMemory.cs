@@ -39,11 +39,13 @@ internal sealed class ConnectionMemory(IShard shard, RepeatedRefusals refusals) 
     /// <summary>The part of the memory that is not in pooled buffers.</summary>
     public long DecodedBytes { get; set; }
 
+    /// <summary>The open connections whose sockets are on network shards.</summary>
+    public int RelayedCount { get; set; }
+
     public bool IsTight => !HasSpare(0);
 
     /// <summary>A network shard reads ahead without asking, so only some connections get one.</summary>
-    public bool HasRoomForRelay =>
-        _accounts.Values.Count(static one => one.IsRelayed) < _maxBytes / (2 * Limits.ReadAheadMaxBytes);
+    public bool HasRoomForRelay => RelayedCount < _maxBytes / (2 * Limits.ReadAheadMaxBytes);
 
     public bool HasSpare(long bytes) => _bytes + bytes <= _spareBytes;
 
@@ -65,7 +67,8 @@ internal sealed class ConnectionMemory(IShard shard, RepeatedRefusals refusals) 
     public void Close(long number)
     {
         _accounts.Remove(number, out var account);
-        Add(-account!.Bytes, isOrphan: false);
+        account!.IsRelayed = false;
+        Add(-account.Bytes, isOrphan: false);
         Add(account.Bytes, isOrphan: true);
     }
 

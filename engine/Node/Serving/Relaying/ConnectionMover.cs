@@ -8,13 +8,12 @@ namespace Testbed.Node.Requests.Relaying;
 /// is there, the connection starts no request. The way between two network shards leads over the main shard.
 /// </summary>
 internal sealed class ConnectionMover(
-    ServerConnection server, IConnection socket, FrameAssembler frames, ShardBalancer balancer)
+    IMovableConnection owner, IConnection socket, FrameAssembler frames, ShardBalancer balancer)
 {
     private MainEnd? _relay;    // null while the socket is on the main shard
     private int _shardIndex;
-    private bool _isRecalled;
 
-    public ServerConnection Server => server;
+    public IMovableConnection Owner => owner;
 
     public int FrameMaxBytes => frames.FrameMaxBytes;
 
@@ -23,7 +22,10 @@ internal sealed class ConnectionMover(
     /// <summary>The index of the shard on which the socket is, or to which it moves.</summary>
     public int Destination { get; private set; }
 
-    public bool IsMoving => _isRecalled || Destination != _shardIndex;
+    /// <summary>True while the socket may be on its way back to the main shard.</summary>
+    public bool IsRecalled { get; private set; }
+
+    public bool IsMoving => IsRecalled || Destination != _shardIndex;
 
     /// <summary>The requests that have completed since the balancer last looked.</summary>
     public int RequestCount { get; set; }
@@ -39,7 +41,7 @@ internal sealed class ConnectionMover(
     public void MoveTo(int shardIndex)
     {
         Destination = shardIndex;
-        server.ResumeLater();
+        owner.ResumeLater();
     }
 
     /// <summary>
@@ -49,7 +51,7 @@ internal sealed class ConnectionMover(
     public bool TryContinue()
     {
         var isDrained = (_relay ?? socket).UnsentBytes == 0;
-        if (isDrained && !_isRecalled)
+        if (isDrained && !IsRecalled)
         {
             Continue();
         }
@@ -60,16 +62,15 @@ internal sealed class ConnectionMover(
     {
         if (_relay is not null)
         {
-            _isRecalled = true;
+            IsRecalled = true;
             _relay.Recall();
         }
-        else if (server.Bounds.Connections.HasRoomForRelay && !frames.IsSkimming
+        else if (owner.HasRoomForRelay && !frames.IsSkimming
             && balancer.Start(Destination) is { } network && socket.TryDetach())
         {
-            server.Shard.Trace.Mark("connection-relayed");
+            owner.Shard.Trace.Mark("connection-relayed");
             (_relay, _shardIndex) = (new MainEnd(this, network, socket, frames.TakePartial()), Destination);
-            server.Memory.IsRelayed = true;
-            server.Use(_relay);
+            owner.Use(_relay);
         }
         else
         {
@@ -78,25 +79,25 @@ internal sealed class ConnectionMover(
     }
 
     /// <param name="partial">The start of the next request; null if the socket has stayed.</param>
-    /// <param name="close">Set if the server has closed the connection meanwhile.</param>
+    /// <param name="close">Set if the owner has closed the connection meanwhile.</param>
     public void OnRecallAnswered(byte[]? partial, CloseReason? close)
     {
-        _isRecalled = false;
+        IsRecalled = false;
         if (partial is null)
         {
             MoveTo(_shardIndex);
             return;
         }
-        server.Shard.Trace.Mark("connection-returned");
-        (_relay, _shardIndex, server.Memory.IsRelayed) = (null, 0, false);
-        socket.Attach(server.Shard, server);
+        owner.Shard.Trace.Mark("connection-returned");
+        (_relay, _shardIndex) = (null, 0);
+        socket.Attach(owner.Shard, owner);
         if (close is { } reason)
         {
             socket.Close(reason);
             return;
         }
         frames.Restore(partial);
-        server.Use(socket);
-        server.ResumeLater();
+        owner.Use(socket);
+        owner.ResumeLater();
     }
 }

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using Testbed.Compression;
 using Testbed.Foundation;
-using Testbed.Wire;
 using Testbed.Wire.Messages;
 using Testbed.Wire.Records;
 
@@ -16,7 +15,6 @@ namespace Testbed.Node.Requests.Relaying;
 internal sealed class EarlyValidator(IShard shard, IShard mainShard)
 {
     private const int TopicsMax = 1_024;
-    private const int EntriesMax = 10_000;
     private const int UnpackedAtOnceMaxBytes = 4 * 1024 * 1024;    // each shard keeps such a buffer
 
     private readonly Dictionary<(string Name, Uuid Id), (ProduceRules Given, ProduceRules Own)> _rules = [];
@@ -32,13 +30,9 @@ internal sealed class EarlyValidator(IShard shard, IShard mainShard)
         _rules[topic] = (rules, rules with { UnpackedAtOnceMaxBytes = UnpackedAtOnceMaxBytes });
     });
 
-    /// <summary>Returns a verdict for each batch, or null if the frame is no Produce request.</summary>
-    public List<EarlyVerdict>? Validate(ReadOnlyMemory<byte> frame)
+    /// <summary>Returns a verdict for each batch.</summary>
+    public List<EarlyVerdict> Validate(ProduceRequest request, short version)
     {
-        if (ReadProduce(frame) is not var (request, version))
-        {
-            return null;
-        }
         var verdicts = new List<EarlyVerdict>(1);
         foreach (var topic in request.TopicData)
         {
@@ -54,26 +48,6 @@ internal sealed class EarlyValidator(IShard shard, IShard mainShard)
             }
         }
         return verdicts;
-    }
-
-    private static (ProduceRequest, short)? ReadProduce(ReadOnlyMemory<byte> frame)
-    {
-        if (frame.Span is not [0, (byte)ApiKey.Produce, ..])
-        {
-            return null;
-        }
-        try
-        {
-            var reader = new WireReader(frame) { EntriesMax = EntriesMax };
-            var version = RequestFrame.ReadHeader(ref reader).RequestApiVersion;
-            return ApiCatalogue.Of(ApiKey.Produce).Has(version)
-                ? (ProduceRequest.Read(ref reader, version), version)
-                : null;
-        }
-        catch (MalformedMessageException)
-        {
-            return null;    // the main shard decides
-        }
     }
 
     private BatchFacts? FactsOf(ReadOnlySpan<byte> records, ProduceRules? rules, short version)

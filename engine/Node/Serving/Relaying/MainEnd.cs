@@ -17,16 +17,16 @@ internal sealed class MainEnd : IConnection, IWork
     private const int ServeAfterEndMs = 60_000;
 
     private readonly IShard _shard;
-    private readonly ServerConnection _server;
+    private readonly IMovableConnection _owner;
     private readonly ConnectionMover _mover;
     private readonly IShard _network;
     private readonly SocketEnd _other;    // use it only inside messages
     private readonly Queue<LentPiece> _lent = new();
     private readonly List<LentPiece> _unreported = [];    // the last pieces of _lent
-    private readonly List<RelayedRequest> _finished = [];
+    private readonly List<RelayedFrame> _finished = [];
     private long _queuedBytes;
     private long _releasedBytes;
-    private CloseReason? _close;     // the server has closed the connection
+    private CloseReason? _close;     // the owner has closed the connection
     private CloseReason? _closed;    // the socket has closed
     private TimerId _closing;
     private bool _isPaused = true;
@@ -35,12 +35,14 @@ internal sealed class MainEnd : IConnection, IWork
     /// <summary>Sends a detached socket to a network shard, with the start of its next request.</summary>
     public MainEnd(ConnectionMover mover, IShard network, IConnection socket, byte[] partial)
     {
-        (_mover, _server, _shard, _network) = (mover, mover.Server, mover.Server.Shard, network);
+        (_mover, _owner, _shard, _network) = (mover, mover.Owner, mover.Owner.Shard, network);
         (Remote, PartialBytes) = (socket.Remote, partial.Length);
-        _other = new SocketEnd(network, socket, _shard, this, mover.FrameMaxBytes, mover.SkimmedMaxBytes)
+        var frames = new FrameAssembler(network.Buffers, mover.FrameMaxBytes)
         {
-            ReportsEachReceive = _server.Partials is not null,
+            Halvings = _shard.Knobs.ReceiveBufferHalvings,
+            SkimmedMaxBytes = mover.SkimmedMaxBytes,
         };
+        _other = new SocketEnd(network, socket, _shard, this, _owner.TermsOn(network), frames);
         _shard.SendTo(network, () => _other.Open(partial));
     }
 
@@ -84,7 +86,7 @@ internal sealed class MainEnd : IConnection, IWork
     /// <param name="partial">The start of the next request; null if the socket cannot leave.</param>
     public void OnRecallAnswered(byte[]? partial) => _mover.OnRecallAnswered(partial, _close);
 
-    public void OnFinished(RelayedRequest request)
+    public void OnFinished(RelayedFrame request)
     {
         _finished.Add(request);
         ReportLater();
@@ -97,20 +99,20 @@ internal sealed class MainEnd : IConnection, IWork
         ReleaseUpTo(report.Closed is null ? report.SentBytes : _queuedBytes);
         if (hadOutput && UnsentBytes == 0 && _close is null)
         {
-            _server.OnDrained();
+            _owner.OnDrained();
         }
         if (report.Malformed is { } malformed && _close is null)
         {
-            _server.CloseMalformed(malformed);
+            _owner.CloseMalformed(malformed);
         }
         if (_close is not null)
         {
-            Array.ForEach(report.Requests, static request => request.Borrowed.Buffer.Release());
+            Array.ForEach(report.Frames, static request => request.Borrowed.Buffer.Release());
             ReportLater();
         }
         else if (report.HasReceived)
         {
-            _server.OnRelayed(report.Requests);
+            _owner.OnRelayed(report.Frames);
         }
         PassCloseOn();
     }
@@ -120,7 +122,7 @@ internal sealed class MainEnd : IConnection, IWork
         if (token == ClosedToken)
         {
             _close ??= _closed;
-            _server.OnClosed(_close!.Value);
+            _owner.OnClosed(_close!.Value);
             return;
         }
         _isReportPosted = false;
@@ -181,7 +183,7 @@ internal sealed class MainEnd : IConnection, IWork
 /// The state of a <see cref="MainEnd"/>, with its new output and the requests that it no longer reads.
 /// </summary>
 internal readonly record struct MainReport(
-    LentPiece[] Output, RelayedRequest[] Finished, bool IsPaused, CloseReason? Close);
+    LentPiece[] Output, RelayedFrame[] Finished, bool IsPaused, CloseReason? Close);
 
 /// <summary>Output from either a buffer or a file. Only the main shard may release it.</summary>
 internal readonly record struct LentPiece(Lease? Lease, IFileLoan? Loan, long Start, int Count)

@@ -2,41 +2,41 @@ using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 using Testbed.Wire.Records;
 
 namespace Testbed.Node.Requests.Relaying;
 
 /// <summary>
-/// A request in a network shard's buffer. That shard creates it and validates its batches. The main shard
-/// then has it until the handler and the log have released <see cref="Borrowed"/>.
+/// A client's request that a network shard has decoded, and whose batches it has validated.
 /// </summary>
-internal sealed class RelayedRequest : ILeaseLoan
+internal sealed class RelayedRequest : RelayedFrame
 {
-    private readonly MainEnd _main;
     private readonly EarlyValidator _validator;
     private readonly List<EarlyVerdict>? _verdicts;
+    private DecodedRequest? _decoded;
     private int _nextVerdict;
 
     public RelayedRequest(Frame frame, IShard lender, MainEnd main, EarlyValidator validator)
+        : base(frame, lender, main)
     {
-        (Own, Borrowed, Lender, _main, _validator) = (frame, frame.Lend(this), lender, main, validator);
         var beganTicks = lender.ReadWorkClock();
-        _verdicts = validator.Validate(frame.Memory);
+        var decoded = DecodedRequest.Of(frame.Memory);
+        _validator = validator;
+        _verdicts = decoded?.Request is ProduceRequest it ? validator.Validate(it, decoded.Version) : null;
+        _decoded = decoded?.MayWaitBeside(frame.SizeBytes) == true ? decoded : null;
         ValidationTicks = lender.ReadWorkClock() - beganTicks;
     }
-
-    /// <summary>The network shard's reference to the bytes.</summary>
-    public Frame Own { get; }
-
-    /// <summary>The main shard's reference to the same bytes.</summary>
-    public Frame Borrowed { get; }
-
-    public IShard Lender { get; }
 
     /// <summary>The network shard's work, which counts for the client's request quota.</summary>
     public long ValidationTicks { get; }
 
-    public void OnReleased() => _main.OnFinished(this);
+    /// <summary>Returns null if the main shard must decode the request itself.</summary>
+    public DecodedRequest? TakeDecoded()
+    {
+        (var decoded, _decoded) = (_decoded, null);
+        return decoded;
+    }
 
     /// <summary>
     /// Returns the facts of a batch that has already passed these rules, or null. Ask in the order of the

@@ -8,22 +8,28 @@ namespace Testbed.Node.Requests.Relaying;
 
 /// <summary>
 /// Measures the load of a broker's shards and connections, and moves connections as
-/// <see cref="ShardPlacement"/> decides. Without large requests it sets no timer and starts no shard.
+/// <see cref="ShardPlacement"/> decides. While the main shard is calm and all requests are small, it sets
+/// no timer and starts no shard.
 /// </summary>
 internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isRandom) : IWork
 {
     private const int RoundMs = 100;    // how often the loads of the shards are compared
     private const int StartPauseMs = 10_000;
     private const int RandomMoveOneIn = 3;
+    private const int RequestsPerSample = 64;
+    private const int MovesPerRound = 256;    // so that a crowd of connections stalls nobody
 
     private readonly IShard?[] _networks = new IShard?[networkShardCount];
     private readonly long[] _reportedTicks = new long[networkShardCount];
-    private readonly List<ConnectionMover> _listed = [];    // relayed, or with a large request in this round
+    private readonly List<ConnectionMover> _listed = [];    // relayed, or candidates in this round
     private long[] _busyTicks = [];                         // of each shard, at the start of the round
     private int _awaitedCount;                              // network shards that have not reported
     private Instant _roundBegan;
     private Instant _startsAgainAt;
     private int _otherRequestCount;                         // of the connections that are not listed
+    private int _unsampledCount;
+    private (Instant At, long BusyTicks) _sample;           // of the main shard
+    private bool _isMainBusy;
 
     /// <summary>Returns null if the broker has only its main shard.</summary>
     public static ShardBalancer? Of(IShard main, NodeSettings settings)
@@ -45,7 +51,7 @@ internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isR
 
     public void OnServed(ConnectionMover connection, long bytes)
     {
-        if (!connection.IsListed && (isRandom || bytes >= ShardPlacement.RequestCostBytes))
+        if (!connection.IsListed && (isRandom || bytes >= ShardPlacement.RequestCostBytes || IsMainBusy()))
         {
             List(connection);
         }
@@ -98,14 +104,15 @@ internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isR
 
     private void EndRound()
     {
-        _listed.RemoveAll(static it => it.Server.IsClosed);
+        _listed.RemoveAll(static it => it.Owner.IsClosed);
+        var movesLeft = MovesPerRound;
         foreach (var (connection, shard) in _listed.Zip(isRandom ? PlaceAtRandom() : PlaceByLoad()))
         {
-            if (shard != connection.Destination)
+            if (shard != connection.Destination && movesLeft-- > 0)
             {
                 connection.MoveTo(shard);
             }
-            connection.IsListed = shard != 0 || connection.IsMoving
+            connection.IsListed = connection.Destination != 0 || connection.IsMoving
                 || connection.Bytes > (long)connection.RequestCount * ShardPlacement.RequestCostBytes;
             (connection.RequestCount, connection.Bytes) = (0, 0);
         }
@@ -116,10 +123,21 @@ internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isR
         }
     }
 
+    /// <summary>Compares the main shard's work with the time since the last sample.</summary>
+    private bool IsMainBusy()
+    {
+        if (++_unsampledCount >= RequestsPerSample && main.Now.MsSince(_sample.At) >= RoundMs)
+        {
+            var percent = (main.BusyTicks - _sample.BusyTicks) * 100 / (main.Now.Ticks - _sample.At.Ticks);
+            _isMainBusy = percent >= ShardPlacement.BusyPercent;
+            (_sample, _unsampledCount) = ((main.Now, main.BusyTicks), 0);
+        }
+        return _isMainBusy;
+    }
+
     private void List(ConnectionMover connection)
     {
-        // The limits of a login are kept on the main shard.
-        if (connection.Server.Login.Peer is null)
+        if (!connection.Owner.IsLoggedIn)
         {
             return;
         }

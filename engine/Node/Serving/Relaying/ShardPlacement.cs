@@ -10,26 +10,26 @@ namespace Testbed.Node.Requests.Relaying;
 /// </summary>
 /// <remarks>
 /// <para>
-/// The problem. A network shard takes the work on a connection's bytes off the main shard, but adds thread
-/// switches to each request. A move thus pays only while a shard is busy, and only for large requests. The
-/// broker measures the load of whole shards, and not that of single connections.
+/// The problem. Only the main shard can make decisions, so its time bounds the node. A network shard takes
+/// all other work of a connection, but adds thread switches to each request. A move thus pays only while a
+/// shard is busy. The broker measures the load of whole shards, and not that of single connections.
 /// </para>
 /// <para>
 /// The method. A connection's cost is its bytes plus <see cref="RequestCostBytes"/> for each request, and a
 /// shard's load is divided among its connections by their costs. The connections are then placed one by one,
-/// the heaviest first, and each move updates the estimated loads. A connection goes to the main shard if its
-/// requests cost more than its bytes, or if the main shard stays calm with it. Otherwise it leaves a busy
-/// shard for the first shard that stays calm with it, or else for the idlest.
+/// the heaviest first, and each move updates the estimated loads. A connection leaves a busy shard for the
+/// first other shard that stays calm with it, or else for the idlest. The main shard counts double there,
+/// because the decisions for all connections stay with it. All connections return once the main shard would
+/// be calm with the whole load.
 /// </para>
 /// <para>
-/// For example, three equal connections with large requests keep the main shard 90 % busy. The first moves to
-/// shard 1, which leaves 60 % and 30 %. The second moves to shard 2 if there is one. Otherwise it stays,
-/// because 30 % and 60 % would be no more even.
+/// For example, six equal connections keep the main shard 90 % busy. With one network shard, four of them
+/// move, which leaves 30 % and 60 %. With three network shards, all move.
 /// </para>
 /// <para>
 /// Why connections do not swing back and forth. They leave only at <see cref="Busy"/> and return only below
-/// <see cref="Calm"/>, and the wide gap absorbs errors of the estimate. A move away must also gain at least
-/// <see cref="GainMin"/>.
+/// <see cref="Calm"/>, and the wide gap absorbs errors of the estimate. A move must also leave both shards at
+/// least <see cref="GainMin"/> below the load of the one that it relieves.
 /// </para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -38,9 +38,11 @@ public static class ShardPlacement
     /// <summary>Handling a request costs about as much as moving this many bytes.</summary>
     public const int RequestCostBytes = 8 * 1024;
 
+    internal const int BusyPercent = 75;
+
     // Loads are millionths of a shard's time.
     private const long Percent = 10_000;
-    private const long Busy = 75 * Percent;
+    private const long Busy = BusyPercent * Percent;
     private const long Calm = 40 * Percent;
     private const long GainMin = 15 * Percent;
 
@@ -52,6 +54,11 @@ public static class ShardPlacement
         IReadOnlyList<int> busyPercents, IReadOnlyList<ConnectionLoad> connections, int otherRequestCount)
     {
         var loads = busyPercents.Select(static percent => percent * Percent).ToArray();
+        var places = new int[connections.Count];
+        if (loads.Sum() <= Calm)
+        {
+            return places;
+        }
         var costs = new long[loads.Length];
         costs[0] = (long)otherRequestCount * RequestCostBytes;
         foreach (var connection in connections)
@@ -61,23 +68,34 @@ public static class ShardPlacement
         }
         var shares =
             connections.Select(it => loads[it.Shard] * it.Cost / Math.Max(1, costs[it.Shard])).ToList();
-        var places = new int[connections.Count];
         foreach (var index in Enumerable.Range(0, places.Length).OrderByDescending(index => shares[index]))
         {
-            var (connection, share, from) = (connections[index], shares[index], connections[index].Shard);
-            var calm = Array.FindIndex(loads, load => load + share <= Calm);    // so that few shards start
-            var to = calm >= 0 ? calm : Array.IndexOf(loads, loads.Min());
-            var isRelief = busyPercents[from] * Percent >= Busy && loads[from] > Calm && share > 0
-                && loads[to] + share + GainMin <= loads[from];
-            places[index] =
-                connection.Bytes < connection.RequestsCost || (from != 0 && loads[0] + share <= Calm) ? 0
-                : isRelief ? to
-                : from;
+            var (share, from) = (shares[index], connections[index].Shard);
+            var isBusy = busyPercents[from] * Percent >= Busy;
+            places[index] = isBusy && share > 0 ? Relief(loads, from, share) : from;
             loads[from] -= share;
             loads[places[index]] += share;
         }
         return places;
     }
+
+    /// <summary>
+    /// Returns the shard that shall take this load from a busy shard, or that shard itself.
+    /// </summary>
+    private static int Relief(long[] loads, int from, long share)
+    {
+        var calm = Array.FindIndex(loads, 1, load => load + share <= Calm);    // so that few shards start
+        if (from == 0 && calm > 0)
+        {
+            return calm;
+        }
+        var to = calm > 0 ? calm : Enumerable.Range(0, loads.Length).MinBy(it => Weighted(it, loads[it]));
+        var isRelief = Weighted(to, loads[to] + share) + GainMin <= Weighted(from, loads[from])
+            && (loads[to] + share < Busy || loads[to] + share + GainMin <= loads[from]);
+        return isRelief ? to : from;
+    }
+
+    private static long Weighted(int shard, long load) => shard == 0 ? 2 * load : load;
 }
 
 /// <summary>A connection's shard, and the count and size of its requests with their responses.</summary>

@@ -6,23 +6,17 @@ using Testbed.Wire;
 namespace Testbed.Node.Requests.Relaying;
 
 /// <summary>
-/// The half of a relayed connection that runs on a network shard. It splits the input into requests, and
-/// lends them to the <see cref="MainEnd"/>. It uses that end only inside messages.
+/// The half of a relayed connection that runs on a network shard. It splits the input into frames, decodes
+/// them, and lends them to the <see cref="MainEnd"/>. It uses that end only inside messages.
 /// </summary>
 internal sealed class SocketEnd(
-    IShard shard, IConnection socket, IShard mainShard, MainEnd main, int frameMaxBytes, int skimmedMaxBytes)
+    IShard shard, IConnection socket, IShard mainShard, MainEnd main, RelayTerms terms, FrameAssembler frames)
     : IConnectionSink, IWork
 {
     private const int QuietMaxMs = 100;    // a slow request must not look like an idle connection
     private const int UnreportedMaxBytes = 1024 * 1024;    // the main shard learns of a larger buffer at once
 
-    private readonly FrameAssembler _frames = new(shard.Buffers, frameMaxBytes)
-    {
-        Halvings = shard.Knobs.ReceiveBufferHalvings,
-        SkimmedMaxBytes = skimmedMaxBytes,
-    };
-    private readonly EarlyValidator _validator = new(shard, mainShard);
-    private readonly List<RelayedRequest> _unreported = [];
+    private readonly List<RelayedFrame> _unreported = [];
     private int _lentCount;
     private long _lentBytes;
     private long _queuedBytes;
@@ -37,12 +31,9 @@ internal sealed class SocketEnd(
     private bool _isReportDue;
     private bool _hasLeft;
 
-    /// <summary>True if the main shard limits the bytes of unfinished requests.</summary>
-    public required bool ReportsEachReceive { get; init; }
-
     public void Open(byte[] partial)
     {
-        _frames.Restore(partial);
+        frames.Restore(partial);
         socket.Attach(shard, this);
     }
 
@@ -50,35 +41,35 @@ internal sealed class SocketEnd(
     public void Leave()
     {
         Report();
-        _hasLeft = _malformed is null && !_frames.IsSkimming && socket.TryDetach();
-        var partial = _hasLeft ? _frames.TakePartial() : null;
+        _hasLeft = _malformed is null && !frames.IsSkimming && socket.TryDetach();
+        var partial = _hasLeft ? frames.TakePartial() : null;
         shard.SendTo(mainShard, () => main.OnRecallAnswered(partial));
     }
 
-    public Memory<byte> ReceiveBuffer() => _frames.FreeSpace();
+    public Memory<byte> ReceiveBuffer() => frames.FreeSpace();
 
     public void OnReceived(int count)
     {
-        _frames.OnReceived(count);
+        frames.OnReceived(count);
         _hasReceived = true;
         var reportAbove = Math.Max(_partial.NextBytes, UnreportedMaxBytes);
         try
         {
-            while (_frames.TryTake(out var frame))
+            while (frames.TryTake(out var frame))
             {
-                _unreported.Add(new RelayedRequest(frame, shard, main, _validator));
+                _unreported.Add(terms.Decode(frame, main));
                 _lentCount++;
                 _lentBytes += frame.SizeBytes;
             }
-            _frames.ReleaseIfIdle();
-            _partial = _frames.Partial;
+            frames.ReleaseIfIdle();
+            _partial = frames.Partial;
         }
         catch (MalformedMessageException malformed)
         {
             _malformed = malformed.Reason;
         }
-        if (_unreported.Count > 0 || _malformed is not null || ReportsEachReceive || shard.Now >= _quietUntil
-            || _partial.NextBytes > reportAbove)
+        if (_unreported.Count > 0 || _malformed is not null || terms.ReportsEachReceive
+            || shard.Now >= _quietUntil || _partial.NextBytes > reportAbove)
         {
             _quietUntil = shard.Now.PlusMs(QuietMaxMs);
             ReportLater();
@@ -96,7 +87,7 @@ internal sealed class SocketEnd(
     {
         _closed = reason;
         Report(isForced: true);
-        _frames.Release();
+        frames.Release();
     }
 
     public void OnReport(MainReport report)
@@ -136,7 +127,7 @@ internal sealed class SocketEnd(
         var report = new SocketReport([.. _unreported], _sentBytes, _closed)
         {
             HasReceived = _hasReceived,
-            PartialBytes = _frames.PartialBytes,
+            PartialBytes = frames.PartialBytes,
             Partial = _partial,
             Malformed = _malformed,
         };
@@ -161,10 +152,9 @@ internal sealed class SocketEnd(
     /// <summary>The limits on lent requests also hold while the main shard is stalled.</summary>
     private void Throttle()
     {
-        var isTooMuch = _isMainPaused
-            || _malformed is not null
-            || _lentCount >= shard.Knobs.RequestsInFlight
-            || _lentBytes > shard.Knobs.ReadAheadBytes;
+        var hasLentTooMuch =
+            _lentCount >= shard.Knobs.RequestsInFlight || _lentBytes > shard.Knobs.ReadAheadBytes;
+        var isTooMuch = _isMainPaused || _malformed is not null || (terms.LimitsLentFrames && hasLentTooMuch);
         if (isTooMuch && !_isPaused)
         {
             socket.PauseReading();
@@ -187,10 +177,10 @@ internal sealed class SocketEnd(
 }
 
 /// <summary>The state of a <see cref="SocketEnd"/>.</summary>
-/// <param name="Requests">The requests that have arrived since the last report.</param>
+/// <param name="Frames">The frames that have arrived since the last report.</param>
 /// <param name="SentBytes">All output that the network shard no longer needs.</param>
 /// <param name="Closed">Set in the last report.</param>
-internal readonly record struct SocketReport(RelayedRequest[] Requests, long SentBytes, CloseReason? Closed)
+internal readonly record struct SocketReport(RelayedFrame[] Frames, long SentBytes, CloseReason? Closed)
 {
     /// <summary>True if any bytes have arrived since the last report.</summary>
     public bool HasReceived { get; init; }

@@ -156,9 +156,9 @@ public sealed class MovingConnectionTests
         "queued.max.request.bytes=10000");
 
     [Theory]
-    [InlineData(100, false)]
-    [InlineData(20_000, true)]
-    public void Load_moves_only_connections_with_large_requests(int bytes, bool moves)
+    [InlineData(100)]
+    [InlineData(20_000)]
+    public void Connections_leave_a_busy_main_shard_and_return(int bytes)
     {
         var bench = new NodeBench(1, "num.network.shards=1");
         bench.CreateTopic(bench.Connect(), "t");
@@ -166,9 +166,7 @@ public sealed class MovingConnectionTests
         bench.RunForMs(2_000);
 
         var marks = bench.World.Trace.Marks;
-        Assert.Equal(moves, marks.ContainsKey("connection-relayed"));
-        Assert.Equal(
-            marks.GetValueOrDefault("connection-relayed"), marks.GetValueOrDefault("connection-returned"));
+        Assert.Equal(marks["connection-relayed"], marks.GetValueOrDefault("connection-returned"));
     }
 
     [Fact]

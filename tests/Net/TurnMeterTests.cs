@@ -1,0 +1,26 @@
+using System;
+using Testbed.Net;
+using Xunit;
+
+namespace Testbed.Tests.Net;
+
+/// <summary>The load and the longest turn of a shard cover its last minute.</summary>
+public sealed class TurnMeterTests
+{
+    private const long Second = TimeSpan.TicksPerSecond;
+
+    [Fact]
+    public void A_long_turn_shows_for_a_minute_and_stays_in_the_total()
+    {
+        var meter = new TurnMeter();
+        meter.Begin(1 * Second);
+        meter.End(3 * Second);
+        meter.Begin(9 * Second);
+        meter.End(10 * Second);
+
+        Assert.Equal(
+            new(0, TimeSpan.FromSeconds(3), 0.1, TimeSpan.FromSeconds(2)), meter.Read(0, 30 * Second));
+        Assert.Equal(TimeSpan.FromSeconds(1), meter.Read(0, 69 * Second).LongestTurn);
+        Assert.Equal(new(0, TimeSpan.FromSeconds(3), 0, TimeSpan.Zero), meter.Read(0, 80 * Second));
+    }
+}
