@@ -145,3 +145,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The clock of {{ $labels.instance }} has jumped. Check its time synchronization."
+      - alert: TestbedMainShardBusy
+        expr: testbed_shard_load{shard="0"} > 0.9
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The main shard of {{ $labels.instance }} has no time to spare. Check that it gets a core, or add a broker."
+      - alert: TestbedShardStalls
+        expr: testbed_shard_longest_turn_seconds > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Shard {{ $labels.shard }} of {{ $labels.instance }} keeps stalling for over a second. Check its disks, memory and CPU limit."

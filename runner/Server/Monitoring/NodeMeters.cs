@@ -39,6 +39,7 @@ internal sealed class NodeMeters
         AddPartitions();
         AddController();
         AddMachine();
+        ShardMeters.Add(Meter, monitor);
     }
 
     public Meter Meter { get; } = new(Name);

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.AspNetCore.Connections;
@@ -254,6 +255,8 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
             version = monitor.Program?.Version ?? "embedded",
             reading.NotReady,
             reading.Problems,
+            shards = (monitor.Node?.ShardLoads ?? []).Select(static it =>
+                new { it.Index, it.Load, longestTurnMs = (long)it.LongestTurn.TotalMilliseconds }),
         });
     }
 

@@ -18,7 +18,15 @@ export const Brokers = ({ node }) => html`
       measure('Leaders', it => it.leaders),
       measure('Replicas', it => it.replicas),
     ]} />`}
-  <//>`;
+  <//>
+  ${node?.shards && html`<${Shards} node=${node} />`}`;
+
+const Shards = ({ node }) => html`
+  <h2>Threads of node ${node.id} in the last minute</h2>
+  <${Facts} of=${Object.fromEntries(node.shards.map(it => [
+    it.index === 0 ? 'Main shard' : `Network shard ${it.index}`,
+    `${Math.round(100 * it.load)}\u00a0% busy, longest turn ${count(it.longestTurnMs)}\u00a0ms`,
+  ]))} />`;
 
 export const Broker = ({ parameters: { id }, readOnly }) => html`
   <${Title}>Settings of broker ${id}<//>
