@@ -63,6 +63,7 @@ internal sealed class FiguresCommand
         ["shares"] = () => ShareFigures.Run(_products, Sheet),
         ["throughput"] = () => new KafkaToolFigures(_products, FindKafka(), Sheet).Run(),
         ["shards"] = () => ThroughputMeasurement.Run(_products, Sheet),
+        ["cores"] = () => CoreFigures.Run(Releases, Sheet),
         ["failover"] = () => new FailoverFigures(_products, Sheet).Run(),
         ["stalls"] = () => StallFigures.Run(Releases, Sheet),
         ["groups"] = () => GroupFigures.Run(Releases, Sheet),

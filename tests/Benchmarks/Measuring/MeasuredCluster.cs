@@ -79,7 +79,7 @@ internal sealed class MeasuredCluster(Product product, int count, bool hasTls = 
     {
         if (hasTls)
         {
-            Secure.WriteCertificate(SecureAddress.Host);
+            Secure.WriteCertificate([.. Ids.Select(id => AddressOf(id).Host)]);
         }
         foreach (var id in Ids)
         {
@@ -150,7 +150,7 @@ internal sealed class MeasuredCluster(Product product, int count, bool hasTls = 
     [
         $"node.id={id}", "process.roles=broker,controller", $"log.dirs={_folder.PathOf($"{id}")}",
         $"listeners=PLAINTEXT://{AddressOf(id)},CONTROLLER://{_network}.{id}:{Port + 1}"
-            + (hasTls ? $",SASL_SSL://{SecureAddress}" : ""),
+            + (hasTls ? $",SASL_SSL://{_network}.{id}:{Port + 3}" : ""),
         "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL",
         "controller.listener.names=CONTROLLER", $"http.listener={HttpOf(id, "").OriginalString}",
         $"controller.quorum.voters={string.Join(',', Ids.Select(it => $"{it}@{_network}.{it}:{Port + 1}"))}",

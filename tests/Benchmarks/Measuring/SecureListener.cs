@@ -14,15 +14,23 @@ internal sealed class SecureListener(TemporaryFolder folder)
     private const string Mechanism = "SCRAM-SHA-256";
     private const string Module = "org.apache.kafka.common.security.scram.ScramLoginModule required";
     private const string Password = "measured";
+    private const string Login = $"{Module} username=\"client\" password=\"{Password}\";";
 
     public static string[] FormatFlags { get; } =
         ["--add-scram", $"{Mechanism}=[name=client,password={Password}]"];
+
+    /// <summary>Lets the brokers replicate over this listener too.</summary>
+    public static string[] BetweenBrokers { get; } =
+    [
+        "inter.broker.listener.name=SASL_SSL", $"sasl.mechanism.inter.broker.protocol={Mechanism}",
+    ];
 
     public string[] NodeSettings =>
     [
         $"ssl.keystore.location={folder.PathOf("node.p12")}", "ssl.keystore.type=PKCS12",
         $"ssl.keystore.password={Password}", $"sasl.enabled.mechanisms={Mechanism}",
-        $"listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config={Module};",
+        $"listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config={Login}",
+        "ssl.truststore.type=PEM", $"ssl.truststore.location={folder.PathOf("node.pem")}",
     ];
 
     public Dictionary<string, string> ClientSettings => new()
@@ -31,16 +39,16 @@ internal sealed class SecureListener(TemporaryFolder folder)
         ["ssl.truststore.type"] = "PEM",
         ["ssl.truststore.location"] = folder.PathOf("node.pem"),
         ["sasl.mechanism"] = Mechanism,
-        ["sasl.jaas.config"] = $"{Module} username=\"client\" password=\"{Password}\";",
+        ["sasl.jaas.config"] = Login,
     };
 
-    public void WriteCertificate(string host)
+    public void WriteCertificate(string[] hosts)
     {
         using var key = RSA.Create(2048);
         var request =
-            new CertificateRequest($"CN={host}", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+            new CertificateRequest("CN=measured", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
         var names = new SubjectAlternativeNameBuilder();
-        names.AddIpAddress(IPAddress.Parse(host));
+        Array.ForEach(hosts, host => names.AddIpAddress(IPAddress.Parse(host)));
         request.CertificateExtensions.Add(names.Build());
         var now = DateTimeOffset.UtcNow;
         using var certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(365));

@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using System.Diagnostics;
-using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
 
@@ -47,36 +46,14 @@ internal static class WarmUp
 
     private static async Task<(double Us, bool IsCalm)> Turn(Load load)
     {
-        var (beforeUs, compilersUs) = (load.Cluster.ProcessorUs, ReadCompilers(load.Cluster.Nodes));
+        var (beforeUs, threads) = (load.Cluster.ProcessorUs, ThreadTimes.Read(load.Cluster.Nodes));
         var us = await load.MeasureUs();
-        var compiledUs = ReadCompilers(load.Cluster.Nodes)
-            .Sum(it => it.Value - compilersUs.GetValueOrDefault(it.Key));
+        var compiledUs = ThreadTimes.Since(threads, load.Cluster.Nodes)
+            .Where(static it => ThreadTimes.IsCompiler(it.Name))
+            .Sum(static it => it.Us);
         return (us, compiledUs < 2 * Tolerance * (load.Cluster.ProcessorUs - beforeUs));
     }
 
     private static bool IsLevel(List<double> costs) => FigureSheet.Median(costs.TakeLast(Window))
         >= (1 - Tolerance) * FigureSheet.Median(costs.SkipLast(Window).TakeLast(Window));
-
-    /// <summary>Returns the processor time of each compiler thread. Only Linux tells it.</summary>
-    private static Dictionary<string, double> ReadCompilers(Process[] nodes)
-    {
-        var times = new Dictionary<string, double>();
-        var folders = nodes.Select(static it => $"/proc/{it.Id}/task").Where(Directory.Exists);
-        foreach (var thread in folders.SelectMany(Directory.GetDirectories))
-        {
-            try
-            {
-                if (File.ReadAllText($"{thread}/comm").Split(' ') is ["C1" or "C2", _] or [_, "Tiered", _])
-                {
-                    var fields = File.ReadAllText($"{thread}/stat").Split(") ")[1].Split(' ');
-                    times[thread] = (long.Parse(fields[11]) + long.Parse(fields[12])) * 10_000;
-                }
-            }
-            catch (IOException)
-            {
-                // The thread has ended.
-            }
-        }
-        return times;
-    }
 }
