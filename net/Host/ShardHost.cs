@@ -215,6 +215,12 @@ public sealed class ShardHost : IShard
         _outbox.Add(other, new WorkItem(work, token));
     }
 
+    internal void SendMessages()
+    {
+        StoreNumbers();    // another shard may send a response at once
+        _outbox.Send();
+    }
+
     /// <summary>Returns the load of this shard and of its network shards. Thread-safe.</summary>
     internal List<ShardLoad> ReadLoads() =>
     [
@@ -266,7 +272,7 @@ public sealed class ShardHost : IShard
     {
         _threadId = Environment.CurrentManagedThreadId;
         var error = FirstError(
-            RunTurns, _outbox.Send, _network.Abandon, _networkShards.Stop, StopDisks, _poller.Dispose);
+            RunTurns, SendMessages, _network.Abandon, _networkShards.Stop, StopDisks, _poller.Dispose);
         _completion.SetResult(error ?? Volatile.Read(ref _failureElsewhere));
     }
 
@@ -339,8 +345,7 @@ public sealed class ShardHost : IShard
             RunQueue(budget);
         }
         FireTimers();
-        StoreNumbers();    // another shard may send a response at once
-        _outbox.Send();
+        SendMessages();
         _network.FlushDirty();
         StoreNumbers();
     }

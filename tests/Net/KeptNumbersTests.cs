@@ -3,6 +3,7 @@ using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Foundation;
+using Testbed.Net;
 using Testbed.Tests.Shared;
 using Xunit;
 
@@ -63,6 +64,7 @@ public sealed class KeptNumbersTests : IDisposable
         {
             s.Disks[0].Keep("orders-0").Set(9);
             s.SendTo(s.StartNetworkShard()!, static () => { });
+            ((ShardHost)s).SendMessages();
             return Stored()[0];
         }));
     }
