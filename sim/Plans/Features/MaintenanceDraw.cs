@@ -20,10 +20,10 @@ internal static class MaintenanceDraw
 
     public static RequiredMark[] Marks =>
     [
-        new("procedure-restart", 500), new("procedure-drain", 1_000), new("procedure-remove", 1_000),
-        new("procedure-add", 1_000), new("procedure-replace-disk", 1_000), new("procedure-killed", 500),
-        new("procedure-continued", 1_000), new("procedure-stopped", 500), new("procedure-backup", 2_000),
-        new("procedure-restore", 2_000), new("procedure-downgrade", 2_000),
+        new("procedure-restart", 500), new("procedure-drain", 5_000), new("procedure-remove", 3_000),
+        new("procedure-add", 1_000), new("procedure-replace-disk", 5_000), new("procedure-killed", 500),
+        new("procedure-continued", 5_000), new("procedure-stopped", 500), new("procedure-backup", 9_000),
+        new("procedure-restore", 9_000), new("procedure-downgrade", 9_000),
         new("fault.blocked-restart", 1_000),
     ];
 
