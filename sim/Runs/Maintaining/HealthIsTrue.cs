@@ -28,7 +28,7 @@ internal sealed class HealthIsTrue(MaintenanceStage stage, Cluster cluster)
     private ClientContext? _client;
     private int _round;
 
-    /// <summary>What the latest check has got wrong; null once a check has told the truth.</summary>
+    /// <summary>The mistake of the latest check; null once a check has told the truth.</summary>
     public BrokenPromise? Untruth { get; private set; }
 
     public void OnStarted(ClientContext client) => _client = client;

@@ -5,7 +5,7 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Runs;
 
 /// <summary>
-/// Somebody who creates and deletes topics, and knows nothing of a running procedure. The topics have any
+/// A client that creates and deletes topics, and knows nothing of a running procedure. The topics have any
 /// number of replicas, and some can never reach their min.insync.replicas.
 /// </summary>
 internal sealed class Neighbour(int id, int brokerCount, Prng random)

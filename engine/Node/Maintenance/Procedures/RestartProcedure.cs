@@ -79,7 +79,7 @@ internal sealed class RestartProcedure(ProcedureRun run, HealthWaits health, Pro
         });
     }
 
-    /// <summary>Somebody may raise a level or tier a topic at any time, so each stop needs this.</summary>
+    /// <summary>An operator may raise a level or tier a topic at any time, so each stop needs this.</summary>
     private async EngineTask RequireReadable()
     {
         if (Kafka is not null)

@@ -32,7 +32,7 @@ internal sealed class ClusterClaim(ClusterQueries queries, ClaimStore store, str
     private bool _hasLapsed;
     private bool _isOver;
 
-    /// <summary>What an interrupted run of this procedure for this node has left; otherwise null.</summary>
+    /// <summary>The entry of an interrupted run of this procedure for this node; otherwise null.</summary>
     public ClaimEntry? Inherited { get; private set; }
 
     /// <summary>True if the user may not alter quotas, so that the claim protects nothing.</summary>

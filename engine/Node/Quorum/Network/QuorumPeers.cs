@@ -33,6 +33,7 @@ internal sealed class QuorumPeers(
     /// </summary>
     public void Avoid(VoterSet stored) => (_avoided, _avoidedUntil) = (stored, shard.Now.PlusMs(AvoidingMs));
 
+    /// <summary>Whether <see cref="Avoid"/> still keeps the node from this address of the voter.</summary>
     public bool Avoids(NodeId voter, NetworkAddress? address) =>
         shard.Now < _avoidedUntil && address == AddressIn(_avoided, voter);
 
