@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text.RegularExpressions;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
@@ -159,10 +160,12 @@ public sealed class ClusterOptionTests
         await kafka.Produce("t", "a");
         var coordinator = await kafka.LeaderOf("__consumer_offsets");
         await kafka.MoveLeader("t", 0, coordinator);
+        await kafka.Read("t");    // a new leader knows its offsets only after all followers have fetched
 
         kafka.Pause((coordinator % 3) + 1);
 
-        Assert.Matches("(?s)g is Empty.*t-0 has a lag of 1.*may be missing", await kafka.Report());
+        var report = await kafka.Report();
+        Assert.True(Regex.IsMatch(report, "(?s)g is Empty.*t-0 has a lag of 1.*may be missing"), report);
     }
 
     private static IProducer<Null, string> Quiet(IDictionary<string, string> config) =>

@@ -31,6 +31,7 @@ public sealed class GroupWaitTests
 
         Assert.Equal("a", (await polling)?.Message.Value);
         Assert.NotEqual(0, lookups.Count);
+        consumer.Close();
     }
 
     [Fact]
@@ -64,6 +65,9 @@ public sealed class GroupWaitTests
         var early =
             await Assert.ThrowsAsync<TestClusterException>(() => kafka.WaitForCatchUp("g", TimeSpan.Zero));
         Assert.Matches("later|state", early.Message);
+
+        // With KIP-848, librdkafka's Dispose may spin forever during a rebalance, unless Close comes first.
+        consumer.Close();
     }
 
     [Fact]
