@@ -148,6 +148,9 @@ internal static class NetLimits
     /// </summary>
     public const int HandshakeStepsPerTurn = 4;
 
+    /// <summary>More waiting handshake steps than this are worth the start of network shards.</summary>
+    public const int HandshakeCrowdSize = 4 * HandshakeStepsPerTurn;
+
     /// <summary>
     /// The number of handshakes that may wait with a large or unfinished message. OpenSSL reserves up to 170
     /// KiB for a message as soon as its header has arrived.

@@ -38,7 +38,6 @@ public sealed class ShardHost : IShard
     private readonly SocketNetwork _network;
     private readonly FileDisk[] _disks;
     private readonly BufferPool _buffers;
-    private readonly NetworkShards _networkShards;
     private readonly MemoryBudget _memory;
     private readonly HeapWatch _heap;
     private Action<IShard>? _boot;         // set once by Start
@@ -66,8 +65,9 @@ public sealed class ShardHost : IShard
             : OperatingSystem.IsLinux() ? new EpollPoller()
             : throw new PlatformNotSupportedException("Set ShardOptions.Portable to true outside Linux.");
         _network = new SocketNetwork(this, _poller, options);
-        _networkShards = new NetworkShards(this, options);
-        _heap = new HeapWatch(_memory, () => _buffers.AllocatedBytes + _networkShards.BufferBytes);
+        NetworkShards = new NetworkShards(this, options);
+        _heap = new HeapWatch(
+            _memory, () => _buffers.AllocatedBytes + NetworkShards.BufferBytes, new GarbageCollector());
         _disks = new FileDisk[options.LogDirectories.Count];
         for (var i = 0; i < _disks.Length; i++)
         {
@@ -180,7 +180,7 @@ public sealed class ShardHost : IShard
         return _timers.Remove(new HeapHandle(timer.Slot, timer.Version));
     }
 
-    public IShard? StartNetworkShard() => _networkShards.Start();
+    public IShard? StartNetworkShard() => NetworkShards.Start();
 
     public void SendTo(IShard other, Action message) => SendTo((ShardHost)other, new ActionWork(message), 0);
 
@@ -195,11 +195,13 @@ public sealed class ShardHost : IShard
     int IShard.OpenLogsMax => Descriptors.LogsMax;
 
     MemoryPressure IShard.MeasurePressure(long passingBytes, long freedBytes) =>
-        _heap.Measure(passingBytes, freedBytes);
+        _heap.Measure(Now, passingBytes, freedBytes);
 
     bool IShard.ShouldYield() => Now.PlusMs(NetLimits.UnbrokenWorkMs).Ticks < ReadWorkClock();
 
     internal Descriptors Descriptors { get; }
+
+    internal NetworkShards NetworkShards { get; }
 
     internal bool IsOnShard => Environment.CurrentManagedThreadId == _threadId;
 
@@ -224,7 +226,7 @@ public sealed class ShardHost : IShard
     /// <summary>Returns the load of this shard and of its network shards. Thread-safe.</summary>
     internal List<ShardLoad> ReadLoads() =>
     [
-        .. _networkShards.Started.Prepend(this).Select(it => it._turns.Read(it.Id.Index, it.ReadWorkClock())),
+        .. NetworkShards.Started.Prepend(this).Select(it => it._turns.Read(it.Id.Index, it.ReadWorkClock())),
     ];
 
     /// <summary>Writes the <see cref="KeptNumbers"/> that have grown. Call this before every send.</summary>
@@ -272,7 +274,7 @@ public sealed class ShardHost : IShard
     {
         _threadId = Environment.CurrentManagedThreadId;
         var error = FirstError(
-            RunTurns, SendMessages, _network.Abandon, _networkShards.Stop, StopDisks, _poller.Dispose);
+            RunTurns, SendMessages, _network.Abandon, NetworkShards.Stop, StopDisks, _poller.Dispose);
         _completion.SetResult(error ?? Volatile.Read(ref _failureElsewhere));
     }
 

@@ -10,17 +10,22 @@ namespace Testbed.Net;
 /// </summary>
 /// <remarks>
 /// Begun handshakes go first. Otherwise a crowd's first steps would delay all second ones until their
-/// deadlines discard the work. The last step of a turn prefers a new handshake, so that peers that never
-/// finish cannot keep others from beginning.
+/// deadlines discard the work. Each fourth step prefers a new handshake, so that peers that never
+/// finish cannot keep others from beginning. Network shards get only a few steps at a time, so that this
+/// queue also decides their order.
 /// </remarks>
 internal sealed class HandshakeQueue(ShardHost shard) : IWork
 {
     private readonly FairQueue<TlsConnection> _begun = new();
     private readonly FairQueue<TlsConnection> _new = new();
     private readonly List<TlsConnection> _costly = [];    // the oldest first
+    private int _waitingCount;
+    private int _lentCount;    // the steps that network shards are computing
+    private long _stepCount;
     private bool _isScheduled;
 
-    private bool IsEmpty => _begun.IsEmpty && _new.IsEmpty;
+    private bool CanContinue => _waitingCount > 0
+        && _lentCount < NetLimits.HandshakeStepsPerTurn * int.Max(1, shard.NetworkShards.Started.Count);
 
     /// <summary>Over the limit, closes the oldest costly handshake of the address with the most.</summary>
     public void AddCostly(TlsConnection connection)
@@ -39,30 +44,50 @@ internal sealed class HandshakeQueue(ShardHost shard) : IWork
     public void Add(TlsConnection connection)
     {
         (connection.HasBegun ? _begun : _new).Add(connection.Listener, connection.Remote.Host, connection);
+        _waitingCount++;
         Schedule();
     }
 
     public void Run(long token)
     {
-        var stepsLeft = NetLimits.HandshakeStepsPerTurn;
-        while (stepsLeft > 0 && !IsEmpty)
+        var endCount = _stepCount + NetLimits.HandshakeStepsPerTurn;
+        while (_stepCount < endCount && CanContinue)
         {
-            var next = (_begun.IsEmpty || (stepsLeft == 1 && !_new.IsEmpty) ? _new : _begun).Take();
-            stepsLeft -= next.IsGone ? 0 : 1;
             shard.BeginUnit();
-            next.ContinueHandshake();
+            TakeStep();
         }
         _isScheduled = false;
-        if (!IsEmpty)
+        shard.BeginUnit();
+        Schedule();
+    }
+
+    private void TakeStep()
+    {
+        var isCrowd = _waitingCount + _lentCount > NetLimits.HandshakeCrowdSize;
+        var prefersNew = (_stepCount + 1) % NetLimits.HandshakeStepsPerTurn == 0;
+        var next = (_begun.IsEmpty || (prefersNew && !_new.IsEmpty) ? _new : _begun).Take();
+        _waitingCount--;
+        _stepCount += next.IsGone ? 0 : 1;
+        if (!next.IsGone && next.Host?.ShardForHandshake(isCrowd) is ShardHost network)
         {
-            shard.BeginUnit();
-            Schedule();
+            _lentCount++;
+            next.ContinueHandshakeOn(network, OnReturned);
         }
+        else
+        {
+            next.ContinueHandshake();
+        }
+    }
+
+    private void OnReturned()
+    {
+        _lentCount--;
+        Schedule();
     }
 
     private void Schedule()
     {
-        if (!_isScheduled)
+        if (!_isScheduled && CanContinue)
         {
             _isScheduled = true;
             shard.SetTimer(shard.Now, this, 0);

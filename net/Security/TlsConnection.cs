@@ -31,6 +31,7 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
     private long _handshakeBytes;    // received
     private int _decryptsPosted;
     private Instant? _beganAt;    // when this side first sent a part of the handshake
+    private LentHandshake? _lent;    // set while a network shard has the stream
     private bool _isQueued;
     private bool _hasDecrypted;
     private bool _isPaused;
@@ -61,6 +62,9 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
 
     /// <summary>Equal for the connections of one listener.</summary>
     public object Listener => _beginHandshake;
+
+    /// <summary>Chooses the shard for each step of the handshake.</summary>
+    public IConnectionHost? Host { get; init; }
 
     public bool HasBegun => _beganAt is not null;
 
@@ -178,6 +182,11 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
     /// </summary>
     public void OnClosed(CloseReason reason)
     {
+        if (_lent is not null)
+        {
+            _lent.Closed = reason;
+            return;
+        }
         ContinueHandshake();
         _isClosed = true;
         _network.Encrypted.Remove(this);
@@ -210,12 +219,39 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
     /// <summary>Called by the <see cref="HandshakeQueue"/> after bytes have arrived.</summary>
     public void ContinueHandshake()
     {
+        if (!_isClosed && !IsEstablished)
+        {
+            CertificateAlerts.During(_stream, _peer, _transport.Resume);
+        }
+        FinishStep();
+    }
+
+    /// <summary>Like <see cref="ContinueHandshake"/>, but a network shard does the cryptography.</summary>
+    public void ContinueHandshakeOn(ShardHost network, Action whenReturned)
+    {
+        Invariant.Assert(_lent is null && !IsEstablished);
+        _network.Encrypted.Remove(this);
+        _lent = new LentHandshake(_shard, _stream, _transport, _peer);
+        _lent.RunOn(network, closed =>
+        {
+            _lent = null;
+            _network.Encrypted.Add(this);
+            FinishStep();
+            if (closed is { } reason)
+            {
+                OnClosed(reason);
+            }
+            whenReturned();
+        });
+    }
+
+    private void FinishStep()
+    {
         _isQueued = false;
         if (_isClosed || _transport.HeldBack is not { } output)
         {
             return;
         }
-        CertificateAlerts.During(_stream, _peer, _transport.Resume);
         // SslStream sends no alert if its callback rejects the certificate. Without an alert, Kafka's clients
         // would take the close for a network failure and retry until their timeout. With TLS 1.3 they expect
         // an encrypted alert and report a bad record, which also ends their attempt.
@@ -253,7 +289,7 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
             _hasDecrypted = true;
             _sink!.OnReceived(count);
         }
-        if (!_isPaused && !_isClosed && _transport.Unread.IsEmpty)
+        if (!_isPaused && !_isClosed && _lent is null && _transport.Unread.IsEmpty)
         {
             _socket.ResumeReading();
         }

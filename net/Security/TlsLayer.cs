@@ -237,7 +237,7 @@ internal sealed class TlsLayer : ITlsLayer
 
         public IConnectionSink OnOpened(IConnection connection, long token)
         {
-            var encrypted = new TlsConnection(shard, connection, handshake);
+            var encrypted = new TlsConnection(shard, connection, handshake) { Host = engine };
             encrypted.Start(engine.OnOpened(encrypted, token));
             onOpened?.Invoke(encrypted);
             return encrypted;

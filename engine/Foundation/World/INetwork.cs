@@ -24,6 +24,10 @@ public interface IConnectionHost
     /// <summary>True for a listener that serves other nodes, beside another listener for clients.</summary>
     internal bool IsForNodes => false;
 
+    /// <summary>Returns the network shard for a step of a TLS handshake; null for the main shard.</summary>
+    /// <param name="isCrowd">True if many handshakes are waiting.</param>
+    internal IShard? ShardForHandshake(bool isCrowd) => null;
+
     /// <summary>
     /// Called when a connection is established. Returns the sink for its events. The token is the one passed
     /// to <see cref="INetwork.Connect"/>, or 0 for an accepted connection.

@@ -189,6 +189,9 @@ public sealed class RequestServer : IDeadlineSink<long>
     {
         bool IConnectionHost.IsForNodes => policy.IsForNodes;
 
+        IShard? IConnectionHost.ShardForHandshake(bool isCrowd) =>
+            policy.Balancer?.ShardForHandshake(isCrowd);
+
         public IConnectionSink OnOpened(IConnection connection, long token) =>
             server.Accept(connection, listenerIndex, policy);
 

@@ -30,6 +30,7 @@ internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isR
     private int _unsampledCount;
     private (Instant At, long BusyTicks) _sample;           // of the main shard
     private bool _isMainBusy;
+    private int _lastForHandshake;                          // the shards take turns
 
     /// <summary>Returns null if the broker has only its main shard.</summary>
     public static ShardBalancer? Of(IShard main, NodeSettings settings)
@@ -47,6 +48,17 @@ internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isR
         _networks[index - 1] ??= main.StartNetworkShard();
         _startsAgainAt = _networks[index - 1] is null ? main.Now.PlusMs(StartPauseMs) : _startsAgainAt;
         return _networks[index - 1];
+    }
+
+    /// <inheritdoc cref="IConnectionHost.ShardForHandshake"/>
+    public IShard? ShardForHandshake(bool isCrowd)
+    {
+        if (!isCrowd && !_isMainBusy && !isRandom)
+        {
+            return null;
+        }
+        _lastForHandshake = (_lastForHandshake % _networks.Length) + 1;
+        return CannotStart(_lastForHandshake) ? null : Start(_lastForHandshake);
     }
 
     public void OnServed(ConnectionMover connection, long bytes)
