@@ -189,7 +189,7 @@ internal sealed class Knobs(IKnobChoice choice)
     // Groups and transactions
 
     /// <summary>The bytes of its log that a loading coordinator reads at once.</summary>
-    public int CoordinatorReadBytes { get; } = choice.Of(MiB, 256, 8 * KiB);
+    public int CoordinatorReadBytes { get; } = choice.Of(256 * KiB, 256, 8 * KiB);
 
     public int OffsetsPerWrite { get; } = choice.Of(Limits.OffsetsPerWrite, 1, 2);
 

@@ -68,19 +68,10 @@ public sealed class GroupCoordinator : IMetadataWatcher, IWork
     {
         var deleted = new SortedSet<Uuid>(topics.Where(id => _node.Image.Topic(id) is null));
         var names = new List<string>();
-        var changed = _topics.Changed(topics, names);
-        foreach (var partition in Changeable)
-        {
-            if (deleted.Count > 0)
-            {
-                partition.Groups.Offsets.ForgetTopics(deleted);
-            }
-            if (deleted.Count + changed.Count > 0)
-            {
-                partition.Groups.OnTopicsChanged(changed, names);
-            }
-            partition.Watcher?.OnStep(partition, GroupCause.Topics);
-        }
+        var change = new TopicChange(deleted, _topics.Changed(topics, names), names);
+        var partitions = Loaded.ToList();
+        partitions.ForEach(partition => partition.OnTopicsChanged(change));
+        _ = ApplyTopicChanges(partitions);
     }
 
     /// <summary>
@@ -88,10 +79,10 @@ public sealed class GroupCoordinator : IMetadataWatcher, IWork
     /// coordinator or is still loading.
     /// </summary>
     internal GroupPartition? Find(string groupId, out ErrorCode error) =>
-        _partitions.Find(groupId, out error);
+        UpToDate(_partitions.Find(groupId, out error));
 
     /// <summary>Returns the partition with this index, loaded or not; null if it is not led here.</summary>
-    internal GroupPartition? At(int index) => _partitions.At(index);
+    internal GroupPartition? At(int index) => UpToDate(_partitions.At(index));
 
     /// <summary>
     /// Finds the partition for a request that changes the group. Also fails, with COORDINATOR_NOT_AVAILABLE,
@@ -128,20 +119,20 @@ public sealed class GroupCoordinator : IMetadataWatcher, IWork
     /// <summary>The partitions that have finished loading.</summary>
     internal IEnumerable<GroupPartition> Loaded => _partitions.Loaded;
 
-    private IEnumerable<GroupPartition> Changeable => Loaded.Where(static one => one.MayChange());
-
     /// <summary>Whether any partition that this node leads is still loading.</summary>
     internal bool IsLoading => _partitions.IsLoading;
 
     /// <summary>Expires offsets, once per offsets.retention.check.interval.ms.</summary>
     void IWork.Run(long token)
     {
-        foreach (var partition in Changeable)
-        {
-            partition.Groups.Expire();
-            partition.Watcher?.OnStep(partition, GroupCause.Expiry);
-        }
+        _ = Expire();
         Arm();
+    }
+
+    private static GroupPartition? UpToDate(GroupPartition? partition)
+    {
+        partition?.ApplyTopicChange();
+        return partition;
     }
 
     private static GroupPartition? ToChange(GroupPartition? found, ref ErrorCode error)
@@ -152,6 +143,39 @@ public sealed class GroupCoordinator : IMetadataWatcher, IWork
         }
         error = ErrorCode.CoordinatorNotAvailable;
         return null;
+    }
+
+    /// <summary>
+    /// A deleted topic may have a million offsets, so this pauses between the partitions. A request that
+    /// comes during a pause makes its partition apply the change at once.
+    /// </summary>
+    private async EngineTask ApplyTopicChanges(List<GroupPartition> partitions)
+    {
+        foreach (var partition in partitions)
+        {
+            if (partition.HasDeletedTopics && _node.Shard.ShouldYield())
+            {
+                _node.Shard.Trace.Mark("groups.deletion-paused");
+                await _node.Shard.Yield();
+            }
+            partition.ApplyTopicChange();
+        }
+    }
+
+    private async EngineTask Expire()
+    {
+        foreach (var partition in Loaded.ToList())
+        {
+            if (_node.Shard.ShouldYield())
+            {
+                await _node.Shard.Yield();
+            }
+            if (partition.Led.IsLoaded && partition.MayChange())
+            {
+                partition.Groups.Expire();
+                partition.Watcher?.OnStep(partition, GroupCause.Expiry);
+            }
+        }
     }
 
     private void Arm() => _node.Shard.SetTimer(_node.Shard.Now.PlusMs(_checkMs), this, 0);

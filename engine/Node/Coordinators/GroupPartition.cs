@@ -31,6 +31,7 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorPartition, IDeadl
     // replicas were in sync. Before the next write, all groups must then restart their timeouts and apply the
     // topic changes.
     private bool _needsCatchUp = true;
+    private TopicChange? _topicChange;    // not applied yet
 
     public GroupPartition(NodeContext node, LedPartition led, GroupCoordinatorConfig terms)
     {
@@ -61,6 +62,19 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorPartition, IDeadl
 
     public ICoordinatorWatcher? Watcher => ICoordinatorWatcher.Of(_shard);
 
+    public bool HasDeletedTopics => _topicChange?.Deleted.Count > 0;
+
+    /// <summary>Notes a change, which takes effect before the groups are next used.</summary>
+    public void OnTopicsChanged(TopicChange change) => _topicChange = _topicChange?.Then(change) ?? change;
+
+    public void ApplyTopicChange()
+    {
+        if (_topicChange is not null && Led.IsLoaded)
+        {
+            _ = MayChange();
+        }
+    }
+
     /// <summary>
     /// Returns false while too few replicas are in sync. A record could not be committed then, and would
     /// delay every later response for this partition. When writes resume, the groups restart their timeouts,
@@ -69,6 +83,7 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorPartition, IDeadl
     /// </summary>
     public bool MayChange()
     {
+        (var change, _topicChange) = (_topicChange, null);
         if (!_partition.TakesState())
         {
             _needsCatchUp = true;
@@ -80,6 +95,11 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorPartition, IDeadl
             _needsCatchUp = false;
             Groups.OnLoaded();
             Watcher?.OnStep(this, GroupCause.Resumed);
+        }
+        if (change is not null)
+        {
+            change.ApplyTo(Groups);
+            Watcher?.OnStep(this, GroupCause.Topics);
         }
         return true;
     }

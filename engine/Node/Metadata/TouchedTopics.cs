@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
+using Testbed.Node.Settings;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -14,9 +15,10 @@ internal static class TouchedTopics
     /// <param name="image">The metadata with the batch applied.</param>
     public static IReadOnlyCollection<Uuid> Of(IReadOnlyList<IMetadataRecord> records, MetadataImage image)
     {
-        // A broker config change may affect every topic, because topics inherit broker defaults.
+        // Topics inherit the broker's defaults.
         if (records.Any(static record =>
-            record is ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Broker }))
+            record is ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Broker } config
+            && TopicSettings.DependsOn(config.Name)))
         {
             return [.. image.Topics.Select(static topic => topic.Id)];
         }

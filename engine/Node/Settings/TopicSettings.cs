@@ -78,6 +78,11 @@ public sealed class TopicSettings
             : definition.Problem(value) ?? TopicSettingRules.Problem(name, value);
     }
 
+    /// <summary>Whether a change of this broker setting may change the settings of topics.</summary>
+    internal static bool DependsOn(string brokerSetting) => IsReadDirectly(brokerSetting)
+        || TopicSettingTable.Table.All.Any(
+            topic => topic.Synonyms.Any(synonym => synonym.BrokerSetting == brokerSetting));
+
     /// <summary>Whether these settings were made from the same immutable objects.</summary>
     internal bool IsOf(IReadOnlyDictionary<string, string> own, SettingValues node) =>
         ReferenceEquals(own, _own) && ReferenceEquals(node, _node);
@@ -103,6 +108,18 @@ public sealed class TopicSettings
 
     internal T Get<T>(Setting<T> setting) => setting.Parse(Value(setting.Name));
 
+    private static bool IsReadDirectly(string brokerSetting) =>
+        brokerSetting == Setting.Log.ProducerIdExpirationMs.Name
+        || brokerSetting == Setting.Log.ProducerIdRetryWindowMs.Name
+        || brokerSetting == Setting.Log.FlushSchedulerIntervalMs.Name;
+
+    /// <summary>Reads a broker setting that has no topic setting.</summary>
+    private T OfNode<T>(Setting<T> setting)
+    {
+        Invariant.Assert(IsReadDirectly(setting.Name));
+        return _node.Get(setting);
+    }
+
     private LogSettings ReadLogSettings() => new(
         SegmentBytes: Get(Setting.Topic.SegmentBytes),
         IndexIntervalBytes: Get(Setting.Topic.IndexIntervalBytes),
@@ -111,8 +128,8 @@ public sealed class TopicSettings
     {
         FlushMessages = Get(Setting.Topic.FlushMessages),
         FlushMs = FlushMs(),
-        ProducerExpirationMs = _node.Get(Setting.Log.ProducerIdExpirationMs),
-        ProducerRetryWindowMs = _node.Get(Setting.Log.ProducerIdRetryWindowMs),
+        ProducerExpirationMs = OfNode(Setting.Log.ProducerIdExpirationMs),
+        ProducerRetryWindowMs = OfNode(Setting.Log.ProducerIdRetryWindowMs),
         SegmentMs = SegmentMs(),
         SegmentJitterMs = Duration(Setting.Topic.SegmentJitterMs),
         SegmentIndexBytes = Get(Setting.Topic.SegmentIndexBytes),
@@ -143,7 +160,7 @@ public sealed class TopicSettings
     {
         var interval = Setting.Log.FlushSchedulerIntervalMs;
         var flushMs = Get(Setting.Topic.FlushMs);
-        return _node.IsGiven(interval) ? long.Max(flushMs, _node.Get(interval)) : flushMs;
+        return _node.IsGiven(interval) ? long.Max(flushMs, OfNode(interval)) : flushMs;
     }
 
     /// <summary>

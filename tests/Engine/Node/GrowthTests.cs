@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
+using Testbed.Node.Controller;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 using Xunit;
@@ -61,6 +62,25 @@ public sealed class GrowthTests
             });
     }
 
+    [Fact]
+    public void A_broker_setting_that_no_topic_inherits_costs_the_same_beside_many_topics()
+    {
+        var limit = 1_000;
+
+        AssertLevel(AddTopics, _ => Assert.Equal(
+            ErrorCode.None, _bench.Alter(ConfigResourceType.Broker, "", $"max.connections={limit++}")));
+    }
+
+    [Fact]
+    public void Listing_no_reassignments_costs_the_same_beside_many_topics() => AssertLevel(
+        AddTopics,
+        _ =>
+        {
+            var request = new ListPartitionReassignmentsRequest { Topics = null };
+            var listed = _bench.Ask<ListPartitionReassignmentsResponse>(Client, request, 0);
+            Assert.Equal((ErrorCode.None, 0), (listed.ErrorCode, listed.Topics.Count));
+        });
+
     private static void AssertLevel(Action<IEnumerable<int>> grow, Action<string> change)
     {
         grow(Enumerable.Range(0, Few));
@@ -93,6 +113,15 @@ public sealed class GrowthTests
         var response =
             _bench.Ask<CreateAclsResponse>(Client, new CreateAclsRequest { Creations = creations }, 2);
         Assert.All(response.Results, static it => Assert.Equal(ErrorCode.None, it.ErrorCode));
+    }
+
+    /// <summary>Adds a topic for every fifth number.</summary>
+    private void AddTopics(IEnumerable<int> numbers)
+    {
+        foreach (var number in numbers.Where(static it => it % 5 == 0))
+        {
+            _bench.CreateTopic(Client, $"topic-{number}");
+        }
     }
 
     /// <summary>Adds a group with a member, and one with an offset.</summary>

@@ -32,6 +32,7 @@ public sealed class MetadataImage
 
     private ImageIndex<ReplicaEntry> _replicas = new();
     private ImageIndex<NameEntry> _names = new();
+    private ImageIndex<ReplicaEntry> _reassigned = new();    // one entry for each partition, with broker 0
 
     // The topic whose partitions changed last. The two maps get this state only when another topic changes,
     // so that the records of one topic share one update of the maps.
@@ -84,7 +85,9 @@ public sealed class MetadataImage
     public MetadataImage Copy()
     {
         var copy = (MetadataImage)MemberwiseClone();
-        (copy._replicas, copy._names) = (_replicas.Copy(), _names.Copy());
+        copy._replicas = _replicas.Copy();
+        copy._names = _names.Copy();
+        copy._reassigned = _reassigned.Copy();
         return copy;
     }
 
@@ -125,6 +128,10 @@ public sealed class MetadataImage
 
     internal int ReplicaCount => _replicas.Count;
 
+    /// <summary>The topics with an unfinished reassignment, in ordinal order of their names.</summary>
+    internal IEnumerable<TopicImage> ReassignedTopics =>
+        _reassigned.From(new(0, "", 0)).Select(static it => it.Topic).Distinct().Select(it => Topic(it)!);
+
     internal int ReplicaCountOn(int broker) =>
         _replicas.CountBelow(new(broker, "\uFFFF", 0)) - _replicas.CountBelow(new(broker, "", 0));
 
@@ -156,6 +163,14 @@ public sealed class MetadataImage
         {
             Reassign(topic, partition.Index, before, partition.Replicas);
         }
+        if (partition.IsReassigned)
+        {
+            _reassigned.Add(new(0, topic.Name, partition.Index));
+        }
+        else if (topic.Has(partition.Index) && topic.Partitions[partition.Index].IsReassigned)
+        {
+            _reassigned.Remove(new(0, topic.Name, partition.Index));
+        }
         if (_changed is not null && _changed.Id != topic.Id)
         {
             Put(_changed);
@@ -168,6 +183,7 @@ public sealed class MetadataImage
         foreach (var partition in topic.Partitions)
         {
             Reassign(topic, partition.Index, partition.Replicas, after: []);
+            _reassigned.Remove(new(0, topic.Name, partition.Index));
         }
         if (_changed?.Id == topic.Id)
         {

@@ -14,7 +14,7 @@ public static class ReassignmentListing
         var response = new ListPartitionReassignmentsResponse { ErrorMessage = null };
         if (request.Topics is null)
         {
-            foreach (var topic in image.Topics)
+            foreach (var topic in image.ReassignedTopics)
             {
                 Add(response, topic, null);
             }
