@@ -16,7 +16,7 @@ namespace Testbed.Net;
 /// <param name="collector">The garbage collector.</param>
 internal sealed class HeapWatch(MemoryBudget memory, Func<long> bufferBytes, IGarbageCollector collector)
 {
-    private const int RestMsPerMiB = 50;    // a MiB takes about 1 ms, so collections take a fiftieth of a core
+    private const int RestMsPerMiB = 50;    // fifty times as long as the collection of a MiB
     private const int GrowthPart = 16;
     private const int ShrinkPart = 64;
     private const int UrgentPercent = 75;

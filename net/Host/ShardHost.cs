@@ -13,8 +13,7 @@ namespace Testbed.Net;
 
 /// <summary>
 /// Runs a shard's event loop on a dedicated thread. The engine, its timers and its sockets all run on this
-/// thread; other threads only post work. Each loop iteration (turn) runs queued work, fires due timers and
-/// flushes connections with vectored sends. It then waits for a socket, posted work or the next timer.
+/// thread; other threads only post work.
 /// </summary>
 /// <remarks>
 /// An unhandled exception in a unit of work stops the shard, and no engine code runs afterwards. Whenever the
@@ -23,11 +22,6 @@ namespace Testbed.Net;
 /// </remarks>
 public sealed class ShardHost : IShard
 {
-    private readonly WorkQueue _queue = new();
-    private readonly Inbox _inbox = new();
-    private readonly Outbox _outbox = new();
-    private readonly TurnMeter _turns = new();
-    private readonly EventHeap<WorkItem> _timers = new();
     private readonly Dictionary<string, Prng> _streams = new(StringComparer.Ordinal);
     private readonly TaskCompletionSource<Exception?> _completion =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -65,6 +59,7 @@ public sealed class ShardHost : IShard
             : OperatingSystem.IsLinux() ? new EpollPoller()
             : throw new PlatformNotSupportedException("Set ShardOptions.Portable to true outside Linux.");
         _network = new SocketNetwork(this, _poller, options);
+        Loop = new EventLoop(this, _poller, _network);
         NetworkShards = new NetworkShards(this, options);
         _heap = new HeapWatch(
             _memory, () => _buffers.AllocatedBytes + NetworkShards.BufferBytes, new GarbageCollector());
@@ -100,7 +95,7 @@ public sealed class ShardHost : IShard
 
     public int CoreCount => Environment.ProcessorCount;
 
-    public long BusyTicks => _turns.BusyTicks + Now.Ticks - _turns.BeganTicks;
+    public long BusyTicks => Loop.Turns.BusyTicks + Now.Ticks - Loop.Turns.BeganTicks;
 
     public INetwork Network => _network;
 
@@ -159,9 +154,9 @@ public sealed class ShardHost : IShard
     {
         if (IsOnShard)
         {
-            _queue.Enqueue(new WorkItem(work, token));
+            Loop.Queue.Enqueue(new WorkItem(work, token));
         }
-        else if (!_isStopping && _inbox.Put(new WorkItem(work, token)))
+        else if (!_isStopping && Loop.Inbox.Put(new WorkItem(work, token)))
         {
             _poller.Wake();
         }
@@ -170,14 +165,14 @@ public sealed class ShardHost : IShard
     public TimerId SetTimer(Instant due, IWork work, long token)
     {
         Invariant.Assert(IsOnShard);
-        var handle = _timers.Push(due, new WorkItem(work, token));
+        var handle = Loop.Timers.Push(due, new WorkItem(work, token));
         return new TimerId(handle.Slot, handle.Version);
     }
 
     public bool Cancel(TimerId timer)
     {
         Invariant.Assert(IsOnShard);
-        return _timers.Remove(new HeapHandle(timer.Slot, timer.Version));
+        return Loop.Timers.Remove(new HeapHandle(timer.Slot, timer.Version));
     }
 
     public IShard? StartNetworkShard() => NetworkShards.Start();
@@ -187,7 +182,7 @@ public sealed class ShardHost : IShard
     void IShard.PostAfterReceive(IWork work, long token)
     {
         Invariant.Assert(IsOnShard);
-        _queue.EnqueueAfterReceive(new WorkItem(work, token));
+        Loop.Queue.EnqueueAfterReceive(new WorkItem(work, token));
     }
 
     MemoryBudget IShard.Memory => _memory;
@@ -200,6 +195,8 @@ public sealed class ShardHost : IShard
     bool IShard.ShouldYield() => Now.PlusMs(NetLimits.UnbrokenWorkMs).Ticks < ReadWorkClock();
 
     internal Descriptors Descriptors { get; }
+
+    internal EventLoop Loop { get; }
 
     internal NetworkShards NetworkShards { get; }
 
@@ -214,19 +211,14 @@ public sealed class ShardHost : IShard
     internal void SendTo(ShardHost other, IWork work, long token)
     {
         Invariant.Assert(IsOnShard);
-        _outbox.Add(other, new WorkItem(work, token));
-    }
-
-    internal void SendMessages()
-    {
-        StoreNumbers();    // another shard may send a response at once
-        _outbox.Send();
+        Loop.Outbox.Add(other, new WorkItem(work, token));
     }
 
     /// <summary>Returns the load of this shard and of its network shards. Thread-safe.</summary>
     internal List<ShardLoad> ReadLoads() =>
     [
-        .. NetworkShards.Started.Prepend(this).Select(it => it._turns.Read(it.Id.Index, it.ReadWorkClock())),
+        .. NetworkShards.Started.Prepend(this)
+            .Select(static it => it.Loop.Turns.Read(it.Id.Index, it.ReadWorkClock())),
     ];
 
     /// <summary>Writes the <see cref="KeptNumbers"/> that have grown. Call this before every send.</summary>
@@ -274,7 +266,7 @@ public sealed class ShardHost : IShard
     {
         _threadId = Environment.CurrentManagedThreadId;
         var error = FirstError(
-            RunTurns, SendMessages, _network.Abandon, NetworkShards.Stop, StopDisks, _poller.Dispose);
+            RunTurns, Loop.SendMessages, _network.Abandon, NetworkShards.Stop, StopDisks, _poller.Dispose);
         _completion.SetResult(error ?? Volatile.Read(ref _failureElsewhere));
     }
 
@@ -304,109 +296,13 @@ public sealed class ShardHost : IShard
             _boot!(this);
             while (!_isStopping)
             {
-                Turn();
+                Loop.Turn();
             }
         }
         finally
         {
             _isStopping = true;
         }
-    }
-
-    /// <summary>Runs one iteration of the loop. A boot action that never returns may call it.</summary>
-    internal void Turn()
-    {
-        RunDueWork();
-        _queue.OnReceiving();
-        var waitMs = WaitMs();
-        var endedTicks = ReadWorkClock();
-        _turns.End(endedTicks);
-        var ready = _poller.Wait(waitMs);
-        _turns.Begin(waitMs == 0 ? endedTicks : ReadWorkClock());
-        _inbox.BeAwake();
-        var pauseAtMs = Environment.TickCount64 + NetLimits.UnbrokenWorkMs;
-        for (var i = 0; i < ready && !_isStopping; i++)
-        {
-            if (i > 0 && Environment.TickCount64 > pauseAtMs)
-            {
-                RunDueWork();    // a crowd of ready sockets must not hold up timers and responses
-                pauseAtMs = Environment.TickCount64 + NetLimits.UnbrokenWorkMs;
-            }
-            if (_poller.TryReady(i, out var target, out var events))
-            {
-                target.OnReady(events);
-            }
-        }
-    }
-
-    private void RunDueWork()
-    {
-        var budget = RunQueue(NetLimits.UnitsPerTurn);
-        if (_queue.TryReleaseReceived())
-        {
-            RunQueue(budget);
-        }
-        FireTimers();
-        SendMessages();
-        _network.FlushDirty();
-        StoreNumbers();
-    }
-
-    /// <summary>Runs at most this many units of work, or fewer long ones. Returns the rest.</summary>
-    private int RunQueue(int budget)
-    {
-        for (var i = 0; i < budget && _inbox.TryTake(out var arrived); i++)
-        {
-            _queue.Enqueue(arrived);
-        }
-        var endMs = Environment.TickCount64 + NetLimits.UnbrokenWorkMs;    // a coarse clock, which is cheap
-        while (budget > 0 && !_isStopping && _queue.TryDequeue(out var item))
-        {
-            BeginUnit();
-            item.Work.Run(item.Token);
-            budget = Environment.TickCount64 > endMs ? 0 : budget - 1;
-        }
-        return budget;
-    }
-
-    /// <summary>
-    /// Fires the timers that are due. The loop is bounded, so that callbacks that set new timers cannot
-    /// prolong the iteration indefinitely.
-    /// </summary>
-    private void FireTimers()
-    {
-        if (_timers.Count == 0)
-        {
-            return;
-        }
-        BeginUnit();
-        var now = Now;
-        for (var budget = _timers.Count; budget > 0 && !_isStopping && _timers.NextDue <= now; budget--)
-        {
-            _timers.TryPop(out _, out var item);
-            BeginUnit();
-            item.Work.Run(item.Token);
-        }
-    }
-
-    /// <summary>
-    /// Returns the poll timeout: 0 if work is pending, -1 for no timeout. Sets the inbox's sleeping flag
-    /// before it returns a nonzero timeout.
-    /// </summary>
-    private int WaitMs()
-    {
-        if (_isStopping || !_queue.IsEmpty || !_outbox.IsEmpty || _network.HasDirty)
-        {
-            return 0;
-        }
-        var waitMs = -1;
-        if (_timers.Count > 0)
-        {
-            BeginUnit();
-            var left = _timers.NextDue.Ticks - Now.Ticks;
-            waitMs = left <= 0 ? 0 : (int)Math.Min(NetLimits.WaitMaxMs, (left - 1) / Instant.TicksPerMs + 1);
-        }
-        return waitMs == 0 || !_inbox.TryFallAsleep() ? 0 : waitMs;
     }
 
     private void StopDisks()

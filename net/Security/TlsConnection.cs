@@ -377,19 +377,11 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
     /// <summary>SslStream reports bad input by many types of exception. None may stop the shard.</summary>
     private static bool IsOfTls(Exception error) => error is not InvariantException;
 
-    /// <summary>
-    /// With TLS 1.3, a client learns only at its first read that its certificate is rejected.
-    /// </summary>
     private void Fail(Exception error)
     {
         if (!_hasDecrypted)
         {
-            var cause = error.GetBaseException().Message;
-            _peer.Problem ??= IsEstablished
-                ? $"the peer has ended the TLS handshake, probably over this side's certificate: {cause}"
-                : cause.Contains("did not return a certificate", StringComparison.Ordinal)
-                    ? TlsPeer.NoCertificate
-                : $"the TLS handshake has failed: {cause}";
+            _peer.Problem ??= TlsPeer.Explain(error, IsEstablished);
         }
         End(_hasDecrypted ? CloseReason.Reset : CloseReason.Authentication);
     }

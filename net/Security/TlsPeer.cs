@@ -27,4 +27,20 @@ internal sealed class TlsPeer
 
     /// <summary>Why the certificate is rejected; otherwise null.</summary>
     public string? Problem { get; set; }
+
+    /// <summary>
+    /// Describes an error that has come before the first decrypted byte. With TLS 1.3, a client learns only
+    /// after its handshake that its certificate is rejected.
+    /// </summary>
+    public static string Explain(Exception error, bool isAfterHandshake)
+    {
+        var cause = error.GetBaseException().Message;
+        if (isAfterHandshake)
+        {
+            return $"the peer has ended the TLS handshake, probably over this side's certificate: {cause}";
+        }
+        return cause.Contains("did not return a certificate", StringComparison.Ordinal)
+            ? NoCertificate
+            : $"the TLS handshake has failed: {cause}";
+    }
 }

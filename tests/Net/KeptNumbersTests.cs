@@ -64,7 +64,7 @@ public sealed class KeptNumbersTests : IDisposable
         {
             s.Disks[0].Keep("orders-0").Set(9);
             s.SendTo(s.StartNetworkShard()!, static () => { });
-            ((ShardHost)s).SendMessages();
+            ((ShardHost)s).Loop.SendMessages();
             return Stored()[0];
         }));
     }

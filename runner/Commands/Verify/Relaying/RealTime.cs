@@ -60,7 +60,7 @@ internal sealed class RealTime : IEventQueue, IWork
             {
                 _abandon.ThrowIfCancellationRequested();
                 var timer = Host.SetTimer(Instant.Min(_events.NextDue, Now.PlusMs(WaitMaxMs)), this, 0);
-                Host.Turn();
+                Host.Loop.Turn();
                 Host.Cancel(timer);
                 _servedAt = Now;
             }
