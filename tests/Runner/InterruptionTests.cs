@@ -131,6 +131,25 @@ public sealed class InterruptionTests(OwnBroker broker) : IClassFixture<OwnBroke
         Assert.Equal(ExitCode.Interrupted, (await running.WaitAsync(TimeSpan.FromSeconds(60))).ExitCode);
     }
 
+    [Fact]
+    public async Task An_interrupted_procedure_ends_its_running_command()
+    {
+        using var folder = new TemporaryFolder();
+        using var stop = new CancellationTokenSource();
+        var (began, ended) = (folder.PathOf("began"), folder.PathOf("ended"));
+        var command = $"trap 'touch {ended}; exit' TERM; touch {began}; "
+            + $"while [ -e {began} ]; do sleep 0.1; done";
+        string[] words =
+            ["maintain", "backup", "1", "--stop", command, "--backup", "true", "--start", "true"];
+        var running = Invocation.RunWith(Stream.Null, stop.Token, [.. words, .. Address]);
+        await Deadline.Until(() => Task.FromResult(File.Exists(began)), static it => it);
+
+        await stop.CancelAsync();
+
+        Assert.Equal(ExitCode.Interrupted, (await Deadline.Of(running)).ExitCode);
+        await Deadline.Until(() => Task.FromResult(File.Exists(ended)), static it => it);
+    }
+
     private static async Task StopBroker(PosixSignal signal)
     {
         var directory = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());

@@ -85,11 +85,15 @@ internal static class Daemons
     /// <summary>Asks for a controlled shutdown.</summary>
     public static void Stop(int process)
     {
-        if (OperatingSystem.IsWindows() || (kill(process, Sigterm) != 0 && StartOf(process) is not null))
+        if (!TryStop(process))
         {
             throw new CommandException($"this user may not stop process {process}");
         }
     }
+
+    /// <summary>Sends SIGTERM. Returns false if the process runs and cannot be told.</summary>
+    public static bool TryStop(int process) =>
+        !OperatingSystem.IsWindows() && (kill(process, Sigterm) == 0 || StartOf(process) is null);
 
     private static string FileOf(int process) => Path.Combine(Folder, $"{process}.pid");
 

@@ -181,7 +181,7 @@ internal sealed class MaintainCommand(ClientFlags client, Output output)
 
         async EngineTask<MaintenanceException?> Attempt(ClusterQueries queries)
         {
-            var nodes = new ShellNodeControl(session, queries.Client, commands, printer);
+            var nodes = new ShellNodeControl(session, queries.Client, commands, printer, cancel);
             try
             {
                 await procedure(new Procedures(queries, nodes, printer, options), parsed);

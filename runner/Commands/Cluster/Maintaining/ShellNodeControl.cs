@@ -1,19 +1,23 @@
 using System.Collections.Generic;
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Maintenance;
+using Testbed.Runner.Serving;
 
 namespace Testbed.Runner.Commands;
 
 /// <summary>Runs the operator's shell commands, each with the node's id as $1.</summary>
+/// <remarks>After an interruption, the running command gets SIGTERM, and no action ends any more.</remarks>
 internal sealed class ShellNodeControl(
     ClientSession session,
     ClusterClient cluster,
     IReadOnlyDictionary<NodeAction, string> commands,
-    ProcedurePrinter printer) : INodeControl
+    ProcedurePrinter printer,
+    CancellationToken interrupted) : INodeControl
 {
     /// <summary>
     /// A command keeps the terminal, as ssh and sudo need. Its output must not mix with JSON.
@@ -30,21 +34,26 @@ internal sealed class ShellNodeControl(
         _ = Task.Run(async () =>
         {
             var failure = await Run(commands[action], node);
+            if (interrupted.IsCancellationRequested)
+            {
+                return;
+            }
             if (action is NodeAction.Start && failure is null)
             {
                 printer.OnStarted(node);
             }
             session.Post(_ => ended.Complete(failure));
-        });
+        }, interrupted);
         return ended;
     }
 
-    private static async Task<string?> Run(string command, int node)
+    private async Task<string?> Run(string command, int node)
     {
         try
         {
             using var shell = Process.Start("sh", ["-c", Launch, command, $"{node}"]);
-            await shell.WaitForExitAsync();
+            await using var forwarding = interrupted.Register(() => Daemons.TryStop(shell.Id));
+            await shell.WaitForExitAsync(CancellationToken.None);
             return shell.ExitCode == 0
                 ? null
                 : $"this command has failed for node {node}: {command} (exit code {shell.ExitCode})";
