@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Text.RegularExpressions;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
@@ -164,8 +163,7 @@ public sealed class ClusterOptionTests
 
         kafka.Pause((coordinator % 3) + 1);
 
-        var report = await kafka.Report();
-        Assert.True(Regex.IsMatch(report, "(?s)g is Empty.*t-0 has a lag of 1.*may be missing"), report);
+        Assert.Matches("(?s)g is Empty.*t-0 has a lag of 1.*may be missing", await kafka.Report());
     }
 
     private static IProducer<Null, string> Quiet(IDictionary<string, string> config) =>
