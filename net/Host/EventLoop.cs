@@ -29,7 +29,8 @@ internal sealed class EventLoop(ShardHost shard, IPoller poller, SocketNetwork n
         var endedTicks = shard.ReadWorkClock();
         Turns.End(endedTicks);
         var ready = poller.Wait(waitMs);
-        Turns.Begin(waitMs == 0 ? endedTicks : shard.ReadWorkClock());
+        var dueTicks = waitMs < 0 ? long.MaxValue : endedTicks + (waitMs * Instant.TicksPerMs);
+        Turns.Begin(waitMs == 0 ? endedTicks : shard.ReadWorkClock(), dueTicks);
         Inbox.BeAwake();
         var pauseAtMs = Environment.TickCount64 + NetLimits.UnbrokenWorkMs;
         for (var i = 0; i < ready && !shard.IsStopping; i++)

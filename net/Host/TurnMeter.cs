@@ -16,6 +16,7 @@ internal sealed class TurnMeter
 
     private readonly Slot[] _slots = new Slot[SlotCount];
     private long _busyTicks;
+    private long _lateTicks;    // of the running turn
 
     /// <summary>When the running turn has begun.</summary>
     public long BeganTicks { get; private set; }
@@ -23,15 +24,19 @@ internal sealed class TurnMeter
     /// <summary>The time of all turns that have ended.</summary>
     public long BusyTicks => Volatile.Read(ref _busyTicks);
 
-    public void Begin(long nowTicks) => BeganTicks = nowTicks;
+    /// <param name="nowTicks">The end of the wait.</param>
+    /// <param name="dueTicks">When it should have ended at the latest. A frozen process wakes late.</param>
+    public void Begin(long nowTicks, long dueTicks = long.MaxValue) =>
+        (BeganTicks, _lateTicks) = (nowTicks, long.Max(0, nowTicks - dueTicks));
 
     public void End(long nowTicks)
     {
         var (number, ticks) = (nowTicks / SlotTicks, nowTicks - BeganTicks);
+        var stallTicks = _lateTicks + ticks;
         ref var slot = ref _slots[number % SlotCount];
         slot = slot.Number == number
-            ? new Slot(number, slot.BusyTicks + ticks, long.Max(slot.LongestTicks, ticks))
-            : new Slot(number, ticks, ticks);
+            ? new Slot(number, slot.BusyTicks + ticks, long.Max(slot.LongestTicks, stallTicks))
+            : new Slot(number, ticks, stallTicks);
         Volatile.Write(ref _busyTicks, _busyTicks + ticks);
     }
 

@@ -23,4 +23,17 @@ public sealed class TurnMeterTests
         Assert.Equal(TimeSpan.FromSeconds(1), meter.Read(0, 69 * Second).LongestTurn);
         Assert.Equal(new(0, TimeSpan.FromSeconds(3), 0, TimeSpan.Zero), meter.Read(0, 80 * Second));
     }
+
+    [Fact]
+    public void A_late_wake_up_is_a_stall_but_no_work()
+    {
+        var meter = new TurnMeter();
+        meter.Begin(6 * Second, dueTicks: 2 * Second);
+        meter.End(7 * Second);
+        meter.Begin(8 * Second, dueTicks: 9 * Second);
+        meter.End(9 * Second);
+
+        Assert.Equal(
+            new(0, TimeSpan.FromSeconds(2), 0.1, TimeSpan.FromSeconds(5)), meter.Read(0, 20 * Second));
+    }
 }
