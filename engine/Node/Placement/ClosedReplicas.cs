@@ -12,7 +12,7 @@ namespace Testbed.Node.Placement;
 /// </summary>
 internal sealed class ClosedReplicas(NodeContext node, PartitionOpener opener)
 {
-    /// <summary>A new replica counts as missing after this time.</summary>
+    /// <summary>A new replica counts as missing after this time, unless others keep being opened.</summary>
     private const long OpeningMaxMs = 10_000;
 
     private readonly SortedDictionary<Uuid, Instant> _changedAt = [];
@@ -48,7 +48,8 @@ internal sealed class ClosedReplicas(NodeContext node, PartitionOpener opener)
             {
                 continue;
             }
-            var isDue = !isOpening || node.Shard.Now.MsSince(changedAt) >= OpeningMaxMs;
+            var waitsSince = changedAt == default ? changedAt : Instant.Max(changedAt, opener.ProgressedAt);
+            var isDue = !isOpening || node.Shard.Now.MsSince(waitsSince) >= OpeningMaxMs;
             var countBefore = troubles.Count;
             troubles.AddRange(node.Image.PartitionsOn(node.Settings.NodeId, topic)
                 .Select(partition => TroubleOf(topic, partition, isDue))

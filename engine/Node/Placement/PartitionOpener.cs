@@ -27,12 +27,16 @@ internal sealed class PartitionOpener(
     private readonly SortedSet<Uuid> _deferred = [];    // topics that wait until the broker is unfenced
     private readonly SortedSet<Uuid> _roomless = [];    // topics with a new replica on a full disk
     private int _added;      // partitions queued since startup
+    private int _earlierCount;    // partitions opened before the running work began
     private int _running;    // calls of Run that have not completed
     private TimerId? _progress;
     private bool _hasStarted;    // the replicas of the startup are open
 
     /// <summary>The number of partitions opened since startup.</summary>
     public int Count { get; private set; }
+
+    /// <summary>When the last partition was opened.</summary>
+    public Instant ProgressedAt { get; private set; }
 
     /// <summary>Whether partitions are queued for opening.</summary>
     public bool HasWork => _waiting.Count > 0;
@@ -110,14 +114,15 @@ internal sealed class PartitionOpener(
         if (_running == 0 && _progress is { } timer)
         {
             node.Shard.Cancel(timer);
-            _progress = null;
+            (_progress, _earlierCount) = (null, Count);
         }
     }
 
     void IWork.Run(long token)
     {
         var examined = directories.Sum(static directory => directory.ExaminedBytes);
-        node.Shard.Trace.Emit(new PartitionsOpening(Count, _added, examined));
+        var (openCount, allCount) = (Count - _earlierCount, _added - _earlierCount);
+        node.Shard.Trace.Emit(new PartitionsOpening(openCount, allCount, examined));
         _progress = SetTimer();
     }
 
@@ -168,6 +173,7 @@ internal sealed class PartitionOpener(
         }
         node.Partitions.Add(partition);
         Count++;
+        ProgressedAt = node.Shard.Now;
     }
 
     /// <summary>A replica whose records have vanished does not wait, because it must report that.</summary>

@@ -38,6 +38,35 @@ public sealed class BootProgressTests : IOracle
     }
 
     [Fact]
+    public void A_long_creation_counts_only_its_own_partitions_and_is_no_trouble()
+    {
+        const int ManyCount = 200;
+        var bench = new NodeBench(1);
+        bench.CreateTopic(bench.Connect(), "earlier", PartitionCount);
+        bench.World.Trace.AddOracle(this);
+        bench.Machine.Disks[0].Faults = new SlowRequests(DiskRequestKind.Write, "t-", 3_000);
+
+        bench.Connect().Send(NodeBench.Creation("t", ManyCount), 7, 0);
+        bench.RunForMs(15_000);
+
+        Assert.InRange(bench.Node.Partitions.All.Count(), PartitionCount + 1, ManyCount);
+        Assert.Empty(bench.Status.Troubles);
+        Assert.Equal((0, ManyCount), (_told[0].OpenCount, _told[0].PartitionCount));
+    }
+
+    [Fact]
+    public void A_creation_without_progress_is_a_trouble()
+    {
+        var bench = new NodeBench(1);
+        bench.Machine.Disks[0].Faults = new SlowRequests(DiskRequestKind.Write, "t-", 60_000);
+
+        bench.Connect().Send(NodeBench.Creation("t", 1), 7, 0);
+        bench.RunForMs(15_000);
+
+        Assert.Equal("the replica t-0 is not open", Assert.Single(bench.Status.Troubles).Words);
+    }
+
+    [Fact]
     public void And_not_at_all_while_it_is_quick()
     {
         var bench = new NodeBench(1);

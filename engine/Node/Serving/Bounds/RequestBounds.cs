@@ -63,7 +63,8 @@ internal sealed class RequestBounds(IShard shard, ClusterMetadata? metadata)
         MalformedReason.FrameLength => $"a request is not Kafka's, or has more than {frameMaxBytes} bytes, "
             + (frameMaxBytes == _memory.RequestBytes
                 ? _memory.Origin
-                : $"the limit of {RequestSetting} (before a login, sasl.server.max.receive.size)"),
+                : $"the limit of {RequestSetting} (before a login, sasl.server.max.receive.size)")
+            + ". If the client uses TLS and this listener does not, check security.protocol",
         MalformedReason.TooManyEntries => $"a request has more than {Limits.TagsPerStruct} tagged fields or "
             + $"{EntriesMax} list entries, {_memory.Origin}; each {MemoryBudget.TextBytesPerEntry} bytes of "
             + "a string count as an entry",
