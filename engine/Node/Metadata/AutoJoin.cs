@@ -40,8 +40,12 @@ internal sealed class AutoJoin(
             }
             else if (quorum.Voters.IsDynamic)
             {
-                hasJoined = await controller.Ask<AddRaftVoterResponse>(Addition(host), TimeoutMs)
-                    is { ErrorCode: ErrorCode.None };
+                var response = await controller.Ask<AddRaftVoterResponse>(Addition(host), TimeoutMs);
+                hasJoined = response is { ErrorCode: ErrorCode.None };
+                if (response is { ErrorCode: ErrorCode.RequestTimedOut })
+                {
+                    shard.Trace.Mark("quorum.join-refused");
+                }
             }
         }
     }

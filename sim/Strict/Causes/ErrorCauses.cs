@@ -1,3 +1,4 @@
+using System.Linq;
 using Testbed.Node.Controller;
 using Testbed.Node.Replication;
 using Testbed.Node.Quorum;
@@ -62,6 +63,9 @@ internal static class ErrorCauses
         ErrorCode.InvalidVoterKey when call.Server.HasNewDisks => ErrorCause.Protocol,
         // A new controller asks each bootstrap server for the leader, also itself.
         ErrorCode.InvalidRequest when call.Sender == call.Node => ErrorCause.Fault,
+        // A controller that joins by itself asks each second, and must first catch up with the leader.
+        ErrorCode.RequestTimedOut when call.Api == ApiKey.AddRaftVoter && SenderLags(call) =>
+            ErrorCause.Protocol,
 
         // Snapshots may follow each other so closely that a fetch loses its records or its snapshot.
         ErrorCode.SnapshotNotFound or ErrorCode.KafkaStorageError => Unrest,
@@ -70,6 +74,10 @@ internal static class ErrorCauses
 
     private static bool HasRestarted(ServedCall call) =>
         call.Server.Node.Shard!.World.Node(call.Sender).Incarnation > 1;
+
+    /// <summary>Whether the sender has not yet fetched from the end of the leader's log.</summary>
+    private static bool SenderLags(ServedCall call) => call.Server.Running?.Quorum is { } quorum
+        && !quorum.Progress.Any(it => it.Replica.Node == call.Sender && it.FlushedEnd == quorum.LogEnd);
 
     private static ErrorCause OfBrokers(ErrorCode error) => error switch
     {

@@ -57,6 +57,27 @@ public sealed class FalseAlarmTests
     }
 
     [Fact]
+    public void A_controller_that_joins_by_itself_is_refused_while_it_catches_up()
+    {
+        const string Joins = """ "settings": {"controller.quorum.auto.join.enable":"true"} """;
+        var run = new PlanRun(PlanText.Read($$"""
+            {
+              "version": 1, "seed": 1, "isStrict": true, "durationMs": 8000, "convergeMs": 60000,
+              "format": {"voters":[1]},
+              "knobs": {"metadataReadBytes":1,"asksWithoutEnvelope":1},
+              "nodes": [{"id":1}, {"id":2,{{Joins}}}],
+              "topics": [{"name":"t","partitions":40}],
+              "clients": [{"kind":"producer","id":101,"topic":"t","pauseMsMax":300}],
+              "faults": [{"kind":"slow-link","id":1,"from":1,"to":2,"bytesPerSecond":4000,"forMs":5000}]
+            }
+            """));
+
+        Assert.Null(run.Run().Violation);
+
+        Assert.Contains("quorum.join-refused", run.World.Trace.Marks.Keys);
+    }
+
+    [Fact]
     public void A_lagging_replica_progresses_while_it_writes_what_it_has_appended()
     {
         var bench = new ClusterBench(seed: 1, count: 1);
