@@ -4,8 +4,6 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using System.IO;
-using System.Runtime.InteropServices;
-using System.Runtime.Versioning;
 using System.Threading.Tasks;
 using Testbed.Node.Settings;
 
@@ -17,7 +15,6 @@ namespace Testbed.Runner.Serving;
 /// </summary>
 internal static class Daemons
 {
-    private const int Sigterm = 15;
     private const int StartTimeField = 19;    // in /proc/PID/stat, counted from the field after the name
 
     private static string Folder => Path.Combine(
@@ -85,15 +82,11 @@ internal static class Daemons
     /// <summary>Asks for a controlled shutdown.</summary>
     public static void Stop(int process)
     {
-        if (!TryStop(process))
+        if (OperatingSystem.IsWindows() || (!Sigterm.TrySend(process) && StartOf(process) is not null))
         {
             throw new CommandException($"this user may not stop process {process}");
         }
     }
-
-    /// <summary>Sends SIGTERM. Returns false if the process runs and cannot be told.</summary>
-    public static bool TryStop(int process) =>
-        !OperatingSystem.IsWindows() && (kill(process, Sigterm) == 0 || StartOf(process) is null);
 
     private static string FileOf(int process) => Path.Combine(Folder, $"{process}.pid");
 
@@ -117,8 +110,4 @@ internal static class Daemons
             return null;
         }
     }
-
-    [UnsupportedOSPlatform("windows")]
-    [DllImport("libc")]
-    private static extern int kill(int process, int signal);
 }

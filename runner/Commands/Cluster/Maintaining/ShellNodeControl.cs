@@ -6,7 +6,6 @@ using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Maintenance;
-using Testbed.Runner.Serving;
 
 namespace Testbed.Runner.Commands;
 
@@ -52,7 +51,7 @@ internal sealed class ShellNodeControl(
         try
         {
             using var shell = Process.Start("sh", ["-c", Launch, command, $"{node}"]);
-            await using var forwarding = interrupted.Register(() => Daemons.TryStop(shell.Id));
+            await using var forwarding = interrupted.Register(() => Sigterm.TrySend(shell.Id));
             await shell.WaitForExitAsync(CancellationToken.None);
             return shell.ExitCode == 0
                 ? null
