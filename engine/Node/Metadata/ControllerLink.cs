@@ -141,7 +141,8 @@ public sealed class ControllerLink : IMetadataWatcher
             return null;
         }
         LeaveFormerController();    // another watcher may send a request before OnChanged runs
-        if (connection is null || connection.Address != endpoint.Address)
+        var address = _quorum.ServingAddress(_metadata.Controller) ?? endpoint.Address;
+        if (connection is null || connection.Address != address)
         {
             connection?.Close();
 
@@ -152,7 +153,7 @@ public sealed class ControllerLink : IMetadataWatcher
                 Security = _quorum.Security,
                 SetupTimeoutMs = AttemptMaxMs,
             };
-            connection = new BrokerConnection(_shard, endpoint.Address, options);
+            connection = new BrokerConnection(_shard, address, options);
             _connectedTo = _metadata.Controller;
         }
         return connection;

@@ -291,6 +291,9 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
     /// <summary>Whether this address of a voter may belong to the original of a cloned cluster.</summary>
     internal bool Avoids(NodeId voter, NetworkAddress address) => _peers.Avoids(voter, address);
 
+    /// <inheritdoc cref="QuorumPeers.ServingAddress"/>
+    internal NetworkAddress? ServingAddress(NodeId leader) => _peers.ServingAddress(leader, Epoch);
+
     void IPeerResponseSink.OnResponse(QuorumCall call, QuorumResponse? response)
     {
         ServedFetchCount += response is QuorumFetchResponse ? 1 : 0;

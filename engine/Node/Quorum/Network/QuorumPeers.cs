@@ -22,6 +22,8 @@ internal sealed class QuorumPeers(
     private readonly SortedDictionary<int, (NetworkAddress Now, NetworkAddress? Before)> _moved = [];
     private readonly BootstrapFallback _fallback = new(settings);
     private (QuorumCall Call, VoterSet Voters)? _redirected;    // the last fetch that the fallback took
+    private (QuorumCall Call, NetworkAddress Address)? _lastFetch;
+    private (NodeId Leader, LeaderEpoch Epoch, NetworkAddress Address)? _serving;
     private VoterSet _avoided = VoterSet.Empty;
     private Instant _avoidedUntil;
     private int _bootstrapIndex;
@@ -38,23 +40,35 @@ internal sealed class QuorumPeers(
         shard.Now < _avoidedUntil && address == AddressIn(_avoided, voter);
 
     /// <summary>
+    /// Returns the address at which this leader has served a fetch, or null. A leader cannot move within its
+    /// epoch, so this beats the voter set. While a node catches up, that set may have former addresses, which
+    /// in a clone are those of the original.
+    /// </summary>
+    public NetworkAddress? ServingAddress(NodeId leader, LeaderEpoch epoch) =>
+        _serving is { } it && it.Leader == leader && it.Epoch == epoch ? it.Address : null;
+
+    /// <summary>
     /// Sends a request to its target, whose address is looked up in <paramref name="voters"/>. If the address
     /// is unknown, the request is dropped without a callback.
     /// </summary>
     public void Ask(QuorumCall call, VoterSet voters)
     {
         var isAvoided = shard.Now < _avoidedUntil && !call.To.IsNone
-            && Avoids(call.To.Node, AddressOf(call.To, voters));
+            && Avoids(call.To.Node, AddressOf(call, voters));
         var fallback = _fallback.Redirect(call, voters, isForced: isAvoided);
         if (fallback is not null)
         {
             shard.Trace.Mark("quorum-bootstrap-fallback");
             _redirected = (call, voters);
         }
-        if ((fallback ?? (isAvoided ? null : AddressOf(call.To, voters))) is not { } address)
+        if ((fallback ?? (isAvoided ? null : AddressOf(call, voters))) is not { } address)
         {
             shard.Trace.Mark("quorum-address-unknown");
             return;
+        }
+        if (call is FetchCall && !call.To.IsNone && fallback is null)    // a bootstrap address may be shared
+        {
+            _lastFetch = (call, address);
         }
         var key = (address, call is FetchCall or FetchSnapshotCall);
         if (!_connections.TryGetValue(key, out var connection) || !connection.TryKeep())
@@ -74,8 +88,11 @@ internal sealed class QuorumPeers(
     /// Stores the address that a leader announced. It may differ from the voter set until the leader has
     /// updated its entry there.
     /// </summary>
-    public void OnLeader(NodeId leader, NetworkAddress address, VoterSet voters) =>
+    public void OnLeader(NodeId leader, NetworkAddress address, VoterSet voters)
+    {
         _moved[leader.Value] = (address, AddressIn(voters, leader));
+        _serving = null;
+    }
 
     void IPeerResponseSink.OnResponse(QuorumCall call, QuorumResponse? response)
     {
@@ -90,6 +107,10 @@ internal sealed class QuorumPeers(
         if (response is QuorumFetchResponse)
         {
             _fallback.OnServed();
+            if (_lastFetch is { } fetch && ReferenceEquals(fetch.Call, call))
+            {
+                _serving = (response.Leader, response.Epoch, fetch.Address);
+            }
         }
         if (response?.Error == ErrorCode.InconsistentClusterId && !_hasReportedMismatch)
         {
@@ -99,8 +120,9 @@ internal sealed class QuorumPeers(
         taker.OnResponse(call, response);
     }
 
-    private NetworkAddress? AddressOf(ReplicaKey replica, VoterSet voters)
+    private NetworkAddress? AddressOf(QuorumCall call, VoterSet voters)
     {
+        var replica = call.To;
         if (replica.IsNone)
         {
             return NextBootstrap();
@@ -111,6 +133,10 @@ internal sealed class QuorumPeers(
             {
                 _addresses[voter.Key.Node.Value] = endpoint.Address;
             }
+        }
+        if (ServingAddress(replica.Node, call.Epoch) is { } serving)
+        {
+            return serving;
         }
         if (_moved.TryGetValue(replica.Node.Value, out var moved)
             && moved.Before == AddressIn(voters, replica.Node))
