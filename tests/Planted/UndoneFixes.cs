@@ -103,6 +103,14 @@ internal static class UndoneFixes
             new("engine/Node/Quorum/MetadataQuorum.cs", "_peers.Avoid(Voters);", ""),
         ]),
 
+        // A clone's broker catches up with its own controller, and reads the original's address in that log.
+        new("clone-learns-the-address-of-its-original", ["K18"], [
+            new(
+                "engine/Node/Quorum/Network/QuorumPeers.cs",
+                "it.Epoch == epoch ? it.Address",
+                "it.Epoch.Value < 0 ? it.Address"),
+        ]),
+
         // A new replica counts as one that has lost records, because a deleted topic had the same name.
         new("recovery-point-of-a-deleted-topic", ["needless-repair"], [
             new("engine/Node/Placement/PartitionOpener.cs", "savedEnd > Offset.Zero &&", "false &&"),
@@ -112,6 +120,11 @@ internal static class UndoneFixes
     /// <summary>Bugs of the simulator, with which it blames a correct broker.</summary>
     private static IReadOnlyList<PlantedBug> FalseAlarms =>
     [
+        // Health truly says that an upload waits for a lost follower, and the oracle calls that invented.
+        new("upload-awaits-a-lost-follower", ["V8"], [
+            new("sim/Runs/Maintaining/HealthIsTrue.cs", " && !IsOfWaitingUploads(it, waiting)", ""),
+        ]),
+
         // A full disk leaves out a segment's indexes, and the oracle blames their repair after a move.
         new("moved-without-indexes", ["needless-repair"], [
             new("sim/Oracles/Audit/RepairsHaveCauses.cs", "_leftOutIndexes.Add(node);", ""),

@@ -7,6 +7,7 @@ using Testbed.Models.Histories;
 using Testbed.Node.Controller;
 using Testbed.Node.Maintenance;
 using Testbed.Node.Requests;
+using Testbed.Node.Tiers;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Workloads;
 
@@ -83,8 +84,9 @@ internal sealed class HealthIsTrue(MaintenanceStage stage, Cluster cluster)
             return $"health does not say that node {missed} is down";
         }
 
-        var invented = check.Problems.Find(
-            it => !IsOfSmallKeyMap(it) && !IsOfLostNodes(it, down) && !IsOfDeadLetters(it, down));
+        var waiting = check.Problems.FindAll(it => AwaitsLostFollower(it, down));
+        var invented = check.Problems.Find(it => !IsOfSmallKeyMap(it) && !IsOfLostNodes(it, down)
+            && !IsOfDeadLetters(it, down) && !IsOfWaitingUploads(it, waiting));
         if (invented is null)
         {
             return null;
@@ -97,6 +99,18 @@ internal sealed class HealthIsTrue(MaintenanceStage stage, Cluster cluster)
     private static bool IsOfLostNodes(ClusterProblem problem, List<int> down) =>
         !problem.IsUnknown && down.Count > 0
         && (problem.Node is not { } node || down.Contains(node) || down.Contains(problem.Peer ?? -1));
+
+    /// <summary>A clone's broker also ends the copying of its objects only after that wait.</summary>
+    private static bool IsOfWaitingUploads(ClusterProblem problem, List<ClusterProblem> waiting) =>
+        waiting.Contains(problem)
+        || (problem.Kind == NodeTrouble.StoreCopying && waiting.Exists(it => it.Node == problem.Node));
+
+    /// <summary>A leader that inherits a tier uploads nothing before it has committed its log.</summary>
+    private bool AwaitsLostFollower(ClusterProblem problem, List<int> down) =>
+        cluster.NewestMetadata.PartitionsOn(down.ConvertAll(static it => new NodeId(it))).Any(
+            it => problem.Words.Contains(
+                $" {it.Topic.Name}-{it.Partition.Index} is not uploaded: {TierTakeover.AwaitsFollowers}",
+                StringComparison.Ordinal));
 
     /// <summary>A plan may turn dead letters off while a group wants them, or lose their node.</summary>
     private bool IsOfDeadLetters(ClusterProblem problem, List<int> down) =>
