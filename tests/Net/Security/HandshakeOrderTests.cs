@@ -4,8 +4,6 @@ using System.Collections.Generic;
 using System.IO.Pipelines;
 using System.Linq;
 using System.Net.Security;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Threading.Tasks;
 using Pipelines.Sockets.Unofficial;
 using Testbed.Foundation;
@@ -21,7 +19,7 @@ public sealed class HandshakeOrderTests
     [Fact]
     public async Task Begun_handshakes_continue_before_a_crowd_of_new_ones_begins()
     {
-        using var certificate = SelfSigned();
+        using var certificate = SelfSigned.ForServer("n");
         var (hello, steps) = (await ClientHello(), new List<int>());
         await using var shard = new TestShard(portable: !OperatingSystem.IsLinux());
         Func<SslStream, TlsPeer, Task> accept = (stream, _) => stream.AuthenticateAsServerAsync(certificate);
@@ -34,14 +32,6 @@ public sealed class HandshakeOrderTests
 
         var unfinished = Enumerable.Range(1, steps.Count).Select(count => steps.Take(count).Sum());
         Assert.InRange(unfinished.Max(), 1, 2 * NetLimits.HandshakeStepsPerTurn);
-    }
-
-    private static X509Certificate2 SelfSigned()
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var made = new CertificateRequest("CN=n", key, HashAlgorithmName.SHA256)
-            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        return X509CertificateLoader.LoadPkcs12(made.Export(X509ContentType.Pkcs12), password: null);
     }
 
     private static async Task<byte[]> ClientHello()

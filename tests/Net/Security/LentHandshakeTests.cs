@@ -22,7 +22,7 @@ public sealed class LentHandshakeTests : IConnectionHost, IAsyncLifetime, IDispo
     private readonly CountingTrace _trace = new();
     private readonly ConcurrentBag<string?> _signingThreads = [];
     private readonly ManualResetEventSlim _stall = new();
-    private readonly X509Certificate2 _certificate = Certificate();
+    private readonly X509Certificate2 _certificate = SelfSigned.ForServer("n");
     private TestShard _main = null!;
     private EchoHost _echo = null!;
     private IShard _network = null!;
@@ -41,7 +41,7 @@ public sealed class LentHandshakeTests : IConnectionHost, IAsyncLifetime, IDispo
     }
 
     [Fact]
-    public async Task A_close_during_a_step_is_reported_after_it_and_frees_its_place()
+    public async Task A_close_during_a_step_is_reported_after_it()
     {
         var interrupted = await StallFirstStep();
 
@@ -108,12 +108,6 @@ public sealed class LentHandshakeTests : IConnectionHost, IAsyncLifetime, IDispo
     }
 
     void IConnectionHost.OnConnectFailed(long token, CloseReason reason) => throw new NotSupportedException();
-
-    private static X509Certificate2 Certificate()
-    {
-        using var made = SelfSigned.Create("n", DateTimeOffset.UnixEpoch, DateTimeOffset.UtcNow.AddDays(1));
-        return X509CertificateLoader.LoadPkcs12(made.Export(X509ContentType.Pkcs12), password: null);
-    }
 
     /// <summary>Returns the client, whose first step waits on the stalled network shard.</summary>
     private async Task<Task<byte>> StallFirstStep()

@@ -16,6 +16,13 @@ internal static class SelfSigned
         return request.CreateSelfSigned(start, end);
     }
 
+    /// <summary>Goes through PKCS#12, because TLS on Windows cannot use an ephemeral key.</summary>
+    public static X509Certificate2 ForServer(string commonName)
+    {
+        using var made = Create(commonName, DateTimeOffset.UnixEpoch, DateTimeOffset.UtcNow.AddDays(1));
+        return X509CertificateLoader.LoadPkcs12(made.Export(X509ContentType.Pkcs12), password: null);
+    }
+
     /// <summary>Returns a keystore whose certificate lasts from 1970 until some days from now.</summary>
     public static string Pem(string commonName, int days = 1)
     {
