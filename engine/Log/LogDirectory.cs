@@ -116,6 +116,13 @@ internal sealed class LogDirectory
         _listeners.ForEach(listener => listener.OnFailed(this));
     }
 
+    /// <summary>Takes one log offline. The directory and its other logs go on working.</summary>
+    internal void FailLog(PartitionLog log, string reason)
+    {
+        log.GoOffline(reason);
+        _listeners.ForEach(listener => listener.OnLogFailed(log));
+    }
+
     /// <summary>Takes the directory offline because its disk is full, and adds the fix.</summary>
     internal void FailAsFull(string cause)
     {
@@ -182,4 +189,9 @@ internal sealed class LogDirectory
 internal interface ILogDirectoryListener
 {
     void OnFailed(LogDirectory directory);
+
+    /// <summary>Called when one log has gone offline although its directory works.</summary>
+    void OnLogFailed(PartitionLog log)
+    {
+    }
 }

@@ -71,6 +71,19 @@ internal sealed class MajorityRecovers(Cluster cluster, List<int> lost)
         || partition.Replicas.Select(cluster.Machine).Any(it => cluster.World.Damage.HasAnyOf(it.Node)
             && it.Running?.Directories.Any(static directory => directory.IsOffline) == true);
 
+    /// <summary>
+    /// The controller can assign a new replica to a disk that is destroyed before the broker creates the log.
+    /// Nobody can know then that the log was empty, so the partition waits for an operator.
+    /// </summary>
+    private bool IsOnDestroyedDisk(PartitionImage partition, int replica)
+    {
+        var machine = cluster.Machine(replica);
+        var assigned = partition.DirectoryOf(replica);
+        return machine.Node.Disks.Any(cluster.World.Damage.Forgets)
+            && assigned != DirectoryIds.Unassigned
+            && machine.Running?.Directories.All(directory => directory.Id != assigned) == true;
+    }
+
     private string? OfPartition(TopicImage topic, PartitionImage partition)
     {
         var name = $"{topic.Name}-{partition.Index}";
@@ -82,7 +95,9 @@ internal sealed class MajorityRecovers(Cluster cluster, List<int> lost)
         {
             var intact = partition.Doubted.Except(partition.Lossy);
             var complete = partition.Replicas.Where(partition.IsEligible).Concat(intact);
-            return complete.Except(lost).Any() ? $"{name} has no leader" : null;
+            return complete.Except(lost).Any(it => !IsOnDestroyedDisk(partition, it))
+                ? $"{name} has no leader"
+                : null;
         }
         var leader = cluster.Machine(partition.Leader.Value).Running;
         if (leader?.Partitions.Find(topic.Id, partition.Index) is not { IsLeader: true } replica)

@@ -58,6 +58,17 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         return status;
     }
 
+    /// <summary>A failed read takes only this log offline, because the directory's others are sound.</summary>
+    private IoStatus AfterRead(IoStatus status)
+    {
+        if (status != IoStatus.Ok && log.IsUsable)
+        {
+            log.LogDir.FailLog(
+                log, $"{_store.Directory} in {_store.Disk.Name} has damaged or unreadable records");
+        }
+        return status;
+    }
+
     /// <summary>
     /// Lowers the checkpointed log start offset if the log was truncated below it. Otherwise new records at
     /// those offsets would count as deleted. After a crash before this step, the offset is corrected when the
@@ -93,7 +104,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         var hold = new SegmentPin(_store.Cache, segment);
         if (status == IoStatus.Ok)
         {
-            status = await log.Loader.Load(segment);
+            status = AfterRead(await log.Loader.Load(segment));
         }
         if (status == IoStatus.Ok)
         {
@@ -172,20 +183,21 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         var (found, entry) = await log.Loader.Near(segment, target - 1);
         if (found != IoStatus.Ok)
         {
-            return found;
+            return AfterRead(found);
         }
         var size = segment.SizeBytes;
         segment.Indexes!.TruncateTo(entry.Position == 0 ? segment.BaseOffset : entry.Offset + 1);
         segment.Truncate(segment.BaseOffset, entry.Position);
         var walker = new BatchWalker(shard, _store.Disk, segment.File!, entry.Position);
         while (walker.Position < size
+            && segment.EndOffset < target
             && await walker.Peek(size) is { } batch
             && batch.EndOffset <= target)
         {
             if (batch.BaseOffset < segment.EndOffset || batch.EndOffset <= batch.BaseOffset)
             {
                 walker.Release();
-                return IoStatus.Failed;    // the file was damaged after it had been written
+                return AfterRead(IoStatus.Failed);    // the file was damaged after it had been written
             }
             segment.OnWritten(batch.Span);
             walker.Advance(batch);
@@ -193,7 +205,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         walker.Release();
         if (walker.Status != IoStatus.Ok)
         {
-            return walker.Status;
+            return AfterRead(walker.Status);
         }
         segment.Aborted!.TruncateTo(segment.EndOffset);
         segment.Saved = default;
@@ -226,7 +238,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         var replay = new ProducerReplay(shard, _store);
         if (status == IoStatus.Ok)
         {
-            status = await replay.Run(end);
+            status = AfterRead(await replay.Run(end));
         }
         if (status != IoStatus.Ok)
         {

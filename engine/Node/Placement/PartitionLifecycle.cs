@@ -160,6 +160,15 @@ internal sealed class PartitionLifecycle : IMetadataWatcher, ILogDirectoryListen
         }
     }
 
+    void ILogDirectoryListener.OnLogFailed(PartitionLog log)
+    {
+        if (_node.Partitions.All.FirstOrDefault(it => it.Log == log) is { } partition)
+        {
+            _closed.OnChanged(partition.TopicId);
+            _reports.Tell(partition);
+        }
+    }
+
     /// <summary>Frees the space of removed replicas, and retries the replicas that found none.</summary>
     internal void OnDiskChecked()
     {

@@ -36,6 +36,31 @@ public sealed class DamageTests
     }
 
     [Fact]
+    public void A_truncation_removes_a_damaged_batch()
+    {
+        var bench = new LogBench(1);
+        SpoilLength(bench, Fill(bench, 3));
+
+        Assert.Equal(IoStatus.Ok, bench.Wait(bench.Log.TruncateTo(new Offset(2))));
+
+        Assert.Equal(new Offset(2), bench.Log.EndOffset);
+        Assert.Null(bench.Log.OfflineReason);
+    }
+
+    [Fact]
+    public void Damage_that_a_truncation_would_keep_takes_only_that_log_offline()
+    {
+        var bench = new LogBench(1);
+        Fill(bench, 3);
+        SpoilLength(bench, 0);
+
+        Assert.Equal(IoStatus.Failed, bench.Wait(bench.Log.TruncateTo(new Offset(2))));
+
+        Assert.Contains("damaged", bench.Log.OfflineReason, StringComparison.Ordinal);
+        Assert.False(bench.Place.IsOffline);
+    }
+
+    [Fact]
     public void Flipped_bits_of_large_batches_take_a_synced_log_offline()
     {
         const ulong Seed = 5;
@@ -223,6 +248,9 @@ public sealed class DamageTests
     }
 
     /// <summary>Appends batches of one producer; returns where the last one begins.</summary>
+    private static void SpoilLength(LogBench bench, int batchStart) =>
+        bench.Overwrite(Path, batchStart + sizeof(long), 0x7F);
+
     private static int Fill(LogBench bench, int count)
     {
         var lastStart = 0;

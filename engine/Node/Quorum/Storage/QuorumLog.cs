@@ -104,12 +104,12 @@ internal sealed class QuorumLog
     public EngineTask<IoStatus> Truncate(Offset end) => _log.TruncateTo(end);
 
     /// <summary>
-    /// Takes the log directory offline if a truncation has removed too much. It does so when a damaged batch
-    /// header has a wrong offset. The Raft core would count the removed records as stored.
+    /// Takes the log directory offline if a truncation has met damage. A batch header with a wrong offset
+    /// makes it remove too much, and the Raft core would count the removed records as stored.
     /// </summary>
     public void CheckTruncatedTo(Offset end)
     {
-        if (Problem is null && End < end)
+        if (Problem is not null || End < end)
         {
             _log.LogDir.Fail($"the metadata log in {_log.Disk.Name} is damaged at offset {End}");
         }
