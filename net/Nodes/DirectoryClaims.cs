@@ -90,6 +90,7 @@ internal sealed class DirectoryClaims
                 : $"log.dirs: {directory} cannot be locked: {claim.Reason}; check its permissions";
         }
         _locks.Add(claim.Lock);
+        PrivateFiles.Close(directory);
         return null;
     }
 

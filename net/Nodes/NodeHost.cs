@@ -206,9 +206,17 @@ public sealed class NodeHost : IAsyncDisposable
         listener.Protocol.UsesTls() && TlsOf(listener).NeedsCertificate;
 
     /// <summary>Asks the authorizer, which logs a denial. Thread-safe.</summary>
-    internal Task<bool> MayDescribeCluster(Requester who) => Ask<bool>(reply => reply(
-        new RequestAccess(_node!.Authorizer, who, ApiKey.DescribeCluster, 0, null)
-            .Require(AclOperation.Describe, AclResource.Cluster)));
+    internal Task<bool> MayDescribeCluster(Requester who, bool logsDenial) => Ask<bool>(reply =>
+    {
+        var access = new RequestAccess(_node!.Authorizer, who, ApiKey.DescribeCluster, 0, null);
+        reply(logsDenial
+            ? access.Require(AclOperation.Describe, AclResource.Cluster)
+            : access.Has(AclOperation.Describe, AclResource.Cluster));
+    });
+
+    /// <inheritdoc cref="AclIndex.FindNarrowing"/>
+    internal Task<Acl?> FindNarrowingAcl(Requester who, IReadOnlyList<Requester> elsewhere) =>
+        Ask<Acl?>(reply => reply(_node!.Authorizer?.FindNarrowing(who, elsewhere)));
 
     /// <summary>Returns the user of an OAuth token; null if the listener refuses it. Thread-safe.</summary>
     internal Task<string?> UserOfToken(ListenerSecurity listener, string token) =>

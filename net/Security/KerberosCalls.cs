@@ -51,7 +51,7 @@ internal static unsafe partial class KerberosCalls
     [LibraryImport(Gss, EntryPoint = "gss_accept_sec_context")]
     public static partial uint Accept(
         out int minor, ref nint context, nint credential, in GssBuffer input, nint bindings, out nint client,
-        nint mechanism, out GssBuffer output, nint flags, nint leftSeconds, nint delegated);
+        nint mechanism, out GssBuffer output, nint flags, out uint leftSeconds, nint delegated);
 
     [LibraryImport(Gss, EntryPoint = "gss_delete_sec_context")]
     public static partial uint DeleteContext(out int minor, ref nint context, nint output);

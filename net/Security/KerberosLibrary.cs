@@ -92,12 +92,12 @@ internal sealed unsafe class KerberosLibrary : IDisposable
             nint handle = 0;
             var major = Accept(
                 out var minor, ref handle, keys, new(start, token.Length), 0, out var client, 0,
-                out var output, 0, 0, 0);
+                out var output, 0, out var leftSeconds, 0);
             _releases.Push(() => ReleaseName(out _, ref client));
             var result = new KerberosResult(new KerberosContext(handle), output.Take());
             KerberosException.ThrowIfFailed(major, minor);
             KerberosException.ThrowIfFailed(DisplayName(out minor, client, out var name, 0), minor);
-            return result with { User = Encoding.UTF8.GetString(name.Take()) };
+            return result with { User = Encoding.UTF8.GetString(name.Take()), LeftMs = 1_000L * leftSeconds };
         }
     }
 

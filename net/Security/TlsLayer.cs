@@ -134,7 +134,10 @@ internal sealed class TlsLayer : ITlsLayer
     }
 
     private static byte[] ReadFiles(SecuritySource source) =>
-        [.. source.File(KeyStores.KeystoreFile) ?? [], .. source.File(KeyStores.TruststoreFile) ?? []];
+    [
+        .. source.File(KeyStores.KeystoreFile) ?? [], .. source.File(KeyStores.TruststoreFile) ?? [],
+        .. source.File(RevokedCertificates.Setting) ?? [],
+    ];
 
     private TlsSettings Tried(TlsSettings loaded) =>
         !_isServer ? loaded

@@ -23,6 +23,7 @@ internal sealed class TlsSettings
     private const string ClientUsage = "1.3.6.1.5.5.7.3.2";
 
     private readonly X509Certificate2Collection? _trusted;
+    private readonly RevokedCertificates _revoked;
     private readonly SslProtocols _protocols;
     private readonly CipherSuitesPolicy? _ciphers;
     private readonly PrincipalRules _rules;
@@ -49,6 +50,13 @@ internal sealed class TlsSettings
             throw new SecuritySettingException(
                 $"ssl.client.auth={_clientAuth}: allowed are none, requested and required");
         }
+        if (isServer && _clientAuth != "none" && _trusted is null)
+        {
+            throw new SecuritySettingException(
+                $"ssl.client.auth={_clientAuth} needs {KeyStores.TruststoreFile}, "
+                + "or else each public authority could issue a certificate for any of your users");
+        }
+        _revoked = new RevokedCertificates(settings);
         _checksHostName = settings["ssl.endpoint.identification.algorithm"] is not (null or "none");
         _mayChangeSubject = settings["ssl.allow.dn.changes"]?.ToLowerInvariant() is "true";
         _mayDropHosts = settings["ssl.allow.san.changes"]?.ToLowerInvariant() is "true";
@@ -291,6 +299,10 @@ internal sealed class TlsSettings
 
     private string? CheckChain(X509Certificate2 certificate, X509Chain chain)
     {
+        if (chain.ChainElements.FirstOrDefault(it => _revoked.Has(it.Certificate)) is { } revoked)
+        {
+            return $"the certificate of {CertificateNames.Of(revoked.Certificate)} has been revoked";
+        }
         var flaws = FlawsOf(chain);
         if (flaws == X509ChainStatusFlags.NoError)
         {

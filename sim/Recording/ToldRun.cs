@@ -1,4 +1,6 @@
+using System;
 using System.Collections.Generic;
+using System.Text.Json.Nodes;
 using Testbed.Foundation;
 
 namespace Testbed.Sim.Recording;
@@ -7,7 +9,11 @@ namespace Testbed.Sim.Recording;
 /// <param name="Names">The names of the machines, by node id.</param>
 /// <param name="Lines">Everything that the services did, and all faults.</param>
 /// <param name="Turn">The number of the line at which a reader should begin.</param>
-internal sealed record ToldRun(SortedDictionary<int, string> Names, IReadOnlyList<ToldLine> Lines, int Turn);
+internal sealed record ToldRun(SortedDictionary<int, string> Names, IReadOnlyList<ToldLine> Lines, int Turn)
+{
+    /// <summary>Removes the test's secrets from the data of the run's page.</summary>
+    public Func<JsonNode?, JsonNode?>? Filter { get; init; }
+}
 
 /// <summary>One sentence about a run.</summary>
 /// <param name="Number">Also in the line's trace event; 0 for the closing line, which has none.</param>

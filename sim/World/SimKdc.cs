@@ -15,6 +15,7 @@ namespace Testbed.Sim;
 internal sealed class SimKdc(World world)
 {
     private const long TicketMs = 2_000;
+    private const long SessionMs = 10_000;    // how long a ticket is still valid when a node sees it
     private const long CallMsMax = 3;
 
     private readonly Dictionary<(NodeId Client, string Host), Instant> _cachedUntil = [];
@@ -36,7 +37,8 @@ internal sealed class SimKdc(World world)
         extraMs: 0,
         Encoding.UTF8.GetString(token).Split(' ') is [var user, "current", var host, var key]
             && host == SimNode.HostOf(shard.Id.Node)
-            ? new KerberosResult(new SessionKey(key, isOfClient: false), []) { User = user }
+            ? new KerberosResult(
+                new SessionKey(key, isOfClient: false), []) { User = user, LeftMs = SessionMs }
             : KerberosResult.Failure("the ticket has an old key, or is for another host"));
 
     /// <summary>Whether the machine has met an outage that explains no earlier failed login.</summary>

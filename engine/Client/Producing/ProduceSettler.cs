@@ -124,6 +124,11 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
     /// <summary>A transactional producer cannot repair a sequence gap, which takes a new epoch.</summary>
     private ProduceVerdict VerdictOf(ProducerBatch batch, ErrorCode error)
     {
+        if (_options.IsolatesInvalidRecords && batch is { CanSplit: true, MayBeStored: false }
+            && error is ErrorCode.InvalidRecord or ErrorCode.InvalidTimestamp)
+        {
+            return ProduceVerdict.Split;
+        }
         var verdict = ProduceVerdicts.Of(error, _options.IsIdempotent, batch.CanSplit);
         var isGap = verdict == ProduceVerdict.OutOfSequence && batch.Partition.IsOldestSent(batch);
         return isGap && _options.TransactionalId is not null ? ProduceVerdict.Refused : verdict;

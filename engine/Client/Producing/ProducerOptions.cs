@@ -14,6 +14,12 @@ public sealed record ProducerOptions
     /// </summary>
     public bool IsIdempotent { get; init; } = true;
 
+    /// <summary>
+    /// A broker refuses a whole batch for one invalid record. If true, the batch is split until only that
+    /// record fails.
+    /// </summary>
+    internal bool IsolatesInvalidRecords { get; init; }
+
     public CompressionCodec Codec { get; init; }
 
     /// <summary>The codec's level, or null for its default.</summary>

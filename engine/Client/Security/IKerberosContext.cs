@@ -27,6 +27,9 @@ internal sealed record KerberosResult(IKerberosContext? Context, byte[] Token)
     /// <summary>The local name of the client whose ticket was accepted.</summary>
     public string? User { get; init; }
 
+    /// <summary>How long that ticket is still valid; null if it has no end.</summary>
+    public long? LeftMs { get; init; }
+
     /// <summary>Called if the node refuses the ticket, so that the next login gets another.</summary>
     public Action? OnRefused { get; init; }
 

@@ -58,7 +58,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         return status;
     }
 
-    /// <summary>A failed read takes only this log offline, because the directory's others are sound.</summary>
+    /// <summary>A failed read takes only this log offline, because the others are sound.</summary>
     private IoStatus AfterRead(IoStatus status)
     {
         if (status != IoStatus.Ok && log.IsUsable)

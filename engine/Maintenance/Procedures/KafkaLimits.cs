@@ -4,6 +4,7 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Maintenance.Health;
 using Testbed.Maintenance.Queries;
+using Testbed.Node.Controller;
 
 namespace Testbed.Maintenance.Procedures;
 
@@ -33,6 +34,13 @@ internal sealed record KafkaLimits(string Release, Func<FeatureDescription, stri
                 StopCause.TooNewForKafka,
                 "these topics are tiered, so Kafka cannot start on the directories: "
                     + $"{HealthRules.Named(tiered, NamesMax)}. Copy the topics to a Kafka cluster instead");
+        }
+        if (levels.Features.Any(static it => it is { Name: Features.TieredStorage, Finalized: > 0 }))
+        {
+            throw new MaintenanceException(
+                StopCause.TooNewForKafka,
+                "the metadata still has entries of tiered topics, so Kafka cannot start on the directories. "
+                    + "Copy the topics to a Kafka cluster instead");
         }
     }
 

@@ -107,6 +107,20 @@ internal sealed class AclIndex(AclTable table, bool grantsRanges)
             && Applies(stored, who, AddressOf(who), operation)
             && Find(who, operation, acl.Resource, ExampleOf(acl)) == Finding.Allowed);
 
+    /// <summary>
+    /// Returns an ACL by which a user may do less at its own address than at one of these others, or null.
+    /// </summary>
+    public Acl? FindNarrowing(Requester who, IReadOnlyList<Requester> elsewhere) =>
+        table.OfPrincipal(who.Principal).Concat(table.OfPrincipal(AllUsers)).FirstOrDefault(stored =>
+            stored.Acl.Permission == AclPermission.Deny
+                ? IsAt(stored, who) && !elsewhere.All(it => IsAt(stored, it))
+                : !IsAt(stored, who) && elsewhere.Any(it => IsAt(stored, it)))?.Acl;
+
+    private bool IsAt(StoredAcl stored, Requester who) => IsAt(stored, who, AddressOf(who));
+
+    private bool IsAt(StoredAcl stored, Requester who, byte[] address) =>
+        stored.Acl.Host == Acl.Wildcard || stored.Acl.Host == who.Host || IsInRange(stored, address);
+
     private static string ExampleOf(Acl acl) =>
         acl.Pattern == AclPattern.Prefixed ? acl.Name + '?' : acl.Name;
 
@@ -119,7 +133,7 @@ internal sealed class AclIndex(AclTable table, bool grantsRanges)
     /// <summary>A permission to use a resource implies describing it. A denial implies nothing.</summary>
     private bool Applies(StoredAcl stored, Requester who, byte[] address, AclOperation operation) =>
         stored.Acl is var acl
-        && (acl.Host == Acl.Wildcard || acl.Host == who.Host || IsInRange(stored, address))
+        && IsAt(stored, who, address)
         && (acl.Operation == operation || acl.Operation == AclOperation.All
             || (acl.Permission == AclPermission.Allow && operation == acl.Operation switch
             {

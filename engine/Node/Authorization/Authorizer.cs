@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Client;
@@ -61,6 +62,10 @@ internal sealed class Authorizer(
 
     public bool AllowsAnyTopic(Requester who, AclOperation operation) =>
         Allows(who, operation, AclResource.Topic, NoTopic) || Index?.AllowsAnyTopic(who, operation) == true;
+
+    /// <inheritdoc cref="AclIndex.FindNarrowing"/>
+    public Acl? FindNarrowing(Requester who, IReadOnlyList<Requester> elsewhere) =>
+        settings.SuperUsers.Contains(who.Principal) ? null : Index?.FindNarrowing(who, elsewhere);
 
     /// <summary>Returns an authorizer with the current ACLs, which another thread may ask.</summary>
     internal Authorizer Snapshot() => new(settings, static () => null, trace) { _index = Index };

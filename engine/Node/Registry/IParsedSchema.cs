@@ -17,6 +17,9 @@ internal interface IParsedSchema
     /// </summary>
     string LookupKey(bool normalizes) => normalizes ? Normalized : Canonical;
 
+    /// <summary>The key of a stored version, which a request's <see cref="LookupKey"/> must equal.</summary>
+    string StoredKey(bool normalizes) => LookupKey(normalizes);
+
     /// <summary>
     /// Called before the schema becomes a new version. It throws for mistakes that stored and imported
     /// schemas may have.

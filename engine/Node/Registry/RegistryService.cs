@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Coordinators;
@@ -31,6 +32,7 @@ internal sealed class RegistryService
         (_node, _links, _writing) = (node, new RegistryLinks(node), new AsyncLock(node.Shard));
         _reader = new RegistryTopicReader(node, _links);
         _writer = new RegistryTopicWriter(node, _links, controller, groups);
+        node.RegistryTroubles = Troubles;
     }
 
     public long SizeBytes => _reader.View.State.SizeBytes;
@@ -65,6 +67,14 @@ internal sealed class RegistryService
 
     public void Stop() => _links.Stop();
 
+    private IEnumerable<NodeTrouble> Troubles() => _reader.View.Skipped.Values
+        .OrderBy(static it => it.Offset).Take(1)
+        .Select(static it => new NodeTrouble(
+            NodeTrouble.SchemaSkipped,
+            Topic,
+            $"the schema registry skips the record at offset {it.Offset} of {Topic}: {it.Problem}",
+            "Check the schemas of that subject, and then write a tombstone with the record's key"));
+
     private static RegistryResponse Failure(RestError error, string action, string problem) =>
         RegistryResponse.Error(error, $"The registry cannot {action} the topic {Topic}: {problem}.");
 
@@ -98,8 +108,8 @@ internal sealed class RegistryService
     }
 
     /// <summary>After a fallback, an unread record of another context could give another schema.</summary>
-    private bool IsKnown(RegistryDecision decision) => decision.Response.Status == 200
-        && (!decision.IsFallback || _reader.View.State.Contexts.Count == 1);
+    private static bool IsKnown(RegistryDecision decision) =>
+        decision is { Response.Status: 200, IsFallback: false };
 
     private async EngineTask<RegistryResponse> Write(Pending call)
     {

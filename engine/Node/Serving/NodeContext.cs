@@ -92,12 +92,14 @@ internal sealed class NodeContext
 
     internal Func<IEnumerable<NodeTrouble>> ShareTroubles { get; set; } = static () => [];
 
+    internal Func<IEnumerable<NodeTrouble>> RegistryTroubles { get; set; } = static () => [];
+
     /// <summary>All troubles except those of replicas that are not open.</summary>
     internal IEnumerable<NodeTrouble> Troubles =>
     [
         .. NodeTrouble.OfDisks(Directories), .. HostTroubles(), .. Tasks.List(), .. TierTroubles.Of(Tiers),
         .. ShareTroubles(), .. Security.FailedLogins.List(), .. OwnPasswords.Troubles(this),
-        .. HangingTransactions.Of(this),
+        .. HangingTransactions.Of(this), .. FalseProtections.Of(this), .. RegistryTroubles(),
         .. State.Troubles(), .. NewProducers.Troubles(), .. Bounds.Refusals.Troubles(),
     ];
 

@@ -64,7 +64,7 @@ internal static class ListenerRestrictions
             or "ssl.truststore.location" or "ssl.truststore.certificates" or "ssl.principal.mapping.rules"
             or "sasl.enabled.mechanisms" or "sasl.server.max.receive.size" or ListenerSecurity.KeySet
             or "connections.max.reauth.ms" or "connection.failed.authentication.delay.ms"
-            or "authorizer.class.name"
+            or "authorizer.class.name" or "ssl.crl.location"
         || Has(setting, "sasl.oauthbearer.expected.") || Has(setting, "max.connection");
 
     private static string? Restriction((string Name, string? Value) given) =>

@@ -65,6 +65,11 @@ public static class NodeSettingsReader
         var hasPeers = voters.Count + bootstrap.Count > 0;
         var security = securityReader.Read(listeners, controllers, hasPeers);
         checker.WarnAbout(security);
+        var quorum = voters.Select(static it => it.Address).Concat(bootstrap);
+        if (OpenControllers.Problem(values, security, listeners, controllers, quorum) is { } open)
+        {
+            errors.Add(open);
+        }
         if (errors.Count > 0)
         {
             return new SettingsReading(null, warnings, errors);

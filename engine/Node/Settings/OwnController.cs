@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
@@ -21,5 +22,6 @@ internal sealed class OwnController(IReadOnlyList<Listener> listeners, IReadOnly
                 || (one.IsOnEveryAddress && (address.Host == hostName || IsLoopback(address.Host)))
                 || (IsLoopback(one.Address.Host) && IsLoopback(address.Host))));
 
-    private static bool IsLoopback(string host) => host is "localhost" or "127.0.0.1" or "::1";
+    public static bool IsLoopback(string host) =>
+        host is "localhost" or "::1" || host.StartsWith("127.", StringComparison.Ordinal);
 }

@@ -11,7 +11,7 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Checks promise A1: a broker accepts exactly the passwords that match a credential it has, and serves no
-/// request outside a session.
+/// request outside a session, or of a deleted user.
 /// </summary>
 internal sealed class LoginsAreChecked(World world, Plan plan, AccessVersions versions) : IOracle
 {
@@ -53,6 +53,17 @@ internal sealed class LoginsAreChecked(World world, Plan plan, AccessVersions ve
             Fail(call.Broker, isAccepted
                 ? $"{user} logged in with a password that matches none of the broker's credentials"
                 : $"{user} could not log in with the right password");
+        }
+    }
+
+    /// <summary>Call when a broker has answered a request within a session.</summary>
+    public void OnAnswered(TenantCall call)
+    {
+        if (SimUsers.ScramOf(call.Tenant.Mechanism) is { } scram
+            && !versions.Since(call.Broker, call.SentAt).Exists(
+                it => it.Security.ScramCredentials.ContainsKey(new ScramUser(call.Tenant.User, scram.Id))))
+        {
+            OnServed(call, "after its user was deleted");
         }
     }
 

@@ -28,6 +28,9 @@ internal sealed class IdContract(ModelCall call)
             ?? _state.Schemas.FindLast(it => $"{it.Id}" == id && it.Context == Context)
             ?? throw new ModelRefusal(RestError.SchemaNotFound);
         call.IsFallback = own is null && Context is "" && _subject is not "";
+        ModelCall.Require(
+            !call.IsFallback || _state.OwnerOf(_subject, withDeleted: true) == _subject,
+            RestError.SchemaNotFound);
         return Visible([schema, .. _state.WithId(schema.Context, schema.Id)]);
     }
 

@@ -17,8 +17,7 @@ internal static class RegistryContract
             ModelCall.Require(call.Next is null || request.ReadOnlyBy is null, RestError.Forbidden);
             return new(Error: null, body, call.Next)
             {
-                MayBeStale = request.Method == "GET" && NamesOneSchema(call)
-                    && (!call.IsFallback || state.HighestIds.Count == 1),
+                MayBeStale = request.Method == "GET" && NamesOneSchema(call) && !call.IsFallback,
             };
         }
         catch (ModelRefusal refusal)

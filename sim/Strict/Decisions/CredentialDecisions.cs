@@ -1,6 +1,7 @@
 using System.Linq;
 using Testbed.Client;
 using Testbed.Node.Controller;
+using Testbed.Sim.Plans;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -47,6 +48,15 @@ internal static class CredentialDecisions
             "the metadata",
             expected.Values.Select(ImageText.Of),
             step.After.Security.ScramCredentials.Values.Select(ImageText.Of));
+        var deleted = step.Before.Security.ScramCredentials.Keys.Select(static it => it.Name)
+            .Except(expected.Keys.Select(static it => it.Name))
+            .Select(SimUsers.Principal)
+            .ToList();
+        step.RequireSame(
+            "the tokens",
+            step.Before.Security.DelegationTokens.Where(it => !deleted.Contains(it.Value.Owner))
+                .Select(static it => it.Key),
+            step.After.Security.DelegationTokens.Keys);
     }
 
     private static UserScramCredentialRecord Stored(

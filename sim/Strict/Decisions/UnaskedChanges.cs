@@ -27,7 +27,8 @@ internal static class UnaskedChanges
             "the credentials must stay");
         step.Require(
             old.DelegationTokens == now.DelegationTokens
-                || api is >= ApiKey.CreateDelegationToken and <= ApiKey.ExpireDelegationToken,
+                || api is (>= ApiKey.CreateDelegationToken and <= ApiKey.ExpireDelegationToken)
+                    or ApiKey.AlterUserScramCredentials,
             "the delegation tokens must stay");
         step.Require(
             before.Quotas == after.Quotas || api is ApiKey.AlterClientQuotas, "the quotas must stay");

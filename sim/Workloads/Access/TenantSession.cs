@@ -72,6 +72,7 @@ internal sealed class TenantSession(
             return false;
         }
         oracles.Logins.OnLogin(login, generation, isAccepted: true);
+        oracles.Logins.OnAnswered(call);
         if (throttleMs > ThrottleMsMax)
         {
             return false;

@@ -29,6 +29,26 @@ public sealed class TroubleTests
     }
 
     [Fact]
+    public void A_minimum_in_the_file_that_the_cluster_ignores_is_a_trouble()
+    {
+        var bench = new NodeBench(1, "min.insync.replicas=2");
+        Assert.Empty(bench.Status.Troubles);
+        var lower = new IncrementalAlterConfigsRequest
+        {
+            Resources =
+            [
+                new() { ResourceType =
+                    4, ResourceName = "", Configs = [new() { Name = "min.insync.replicas", Value = "1" }] },
+            ],
+        };
+
+        bench.Ask<IncrementalAlterConfigsResponse>(bench.Connect(), lower, 1);
+        bench.RunForMs(100);
+
+        Assert.Contains("=2 has no effect", Assert.Single(bench.Status.Troubles).Words);
+    }
+
+    [Fact]
     public void An_unreadable_replica_is_not_called_lost()
     {
         RestartRefusing(DiskRequestKind.List, "t-0");

@@ -17,6 +17,7 @@ public sealed class ContextTests
         GET /schemas/ids/1 => 200 refund:t
         GET /schemas/ids/1?subject=orders => 200 order:t
         GET /schemas/ids/1?subject=unknown => 200 refund:t
+        GET /schemas/ids/1?subject=other => 404 40403
         GET /schemas/ids/1?subject=:.none:orders => 404 40403
         GET /schemas/ids/2 => 404 40403
         GET /contexts/shop/schemas/ids/1?fetchMaxId=true => 200 'order:t','maxId':2
@@ -101,6 +102,16 @@ public sealed class ContextTests
             "{'keytype':'CONTEXT','tenant':'default','context':'.c','magic':0} "
                 + "{'tenant':'default','context':'.c'}",
             _bench.Records());
+    }
+
+    [Fact]
+    public void A_broker_that_is_cut_off_does_not_assume_that_there_is_no_context()
+    {
+        var lone = new NodeId(3);
+        _bench.Play("POST /subjects/a/versions {'schema':'x:t'} => 200", lone);
+        _bench.Nodes.Separate(lone);
+
+        _bench.Play("GET /schemas/ids/1?subject=b => 500", lone);
     }
 
     [Fact]

@@ -16,6 +16,22 @@ public sealed class SchemasTopicTests
     private readonly RegistryBench _bench = new(count: 3, "log.cleaner.backoff.ms=500");
 
     [Fact]
+    public void Health_names_a_skipped_record_until_a_tombstone_replaces_it()
+    {
+        const string Key = "{'keytype':'SCHEMA','subject':'s','version':1,'magic':1}";
+        _bench.Create();
+        _bench.Produce(Key, "{'schema':");
+        _bench.Play("GET /subjects => 200 []", _bench.Leader);
+        Assert.Equal("schema-skipped",
+            Assert.Single(_bench.Nodes.Node(_bench.Leader).Describe(isComplete: true).Troubles).Kind);
+
+        _bench.Produce(Key);
+        _bench.Play("GET /subjects => 200 []", _bench.Leader);
+
+        Assert.Empty(_bench.Nodes.Node(_bench.Leader).Describe(isComplete: true).Troubles);
+    }
+
+    [Fact]
     public void Records_have_the_format_of_Confluent()
     {
         _bench.Play($$"""

@@ -68,7 +68,25 @@ internal static class ScramAlteration
                 ErrorCode.ResourceNotFound, "Attempt to delete a user credential that does not exist");
         }
         draft.Add(new RemoveUserScramCredentialRecord { Name = user.Name, Mechanism = user.Mechanism });
+        RemoveTokensOf(draft, user);
         return null;
+    }
+
+    /// <summary>Otherwise a deleted user could go on with a delegation token.</summary>
+    private static void RemoveTokensOf(MetadataDraft draft, ScramUser deleted)
+    {
+        var security = draft.Image.Security;
+        var other =
+            deleted.Mechanism == ScramMechanism.Sha256.Id ? ScramMechanism.Sha512 : ScramMechanism.Sha256;
+        if (security.ScramCredentials.ContainsKey(deleted with { Mechanism = other.Id }))
+        {
+            return;
+        }
+        foreach (
+            var token in security.DelegationTokens.Values.Where(it => it.Owner == $"User:{deleted.Name}"))
+        {
+            draft.Add(new RemoveDelegationTokenRecord { TokenId = token.TokenId });
+        }
     }
 
     private static AdminError? Set(

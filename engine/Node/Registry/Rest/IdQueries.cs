@@ -54,6 +54,10 @@ internal sealed class IdQueries(RestCall call)
             ?? _state.ById[(_subject.Context, id)].Max
             ?? throw NotFound(given);
         call.IsFallback = _subject is ("", not "") && schema.Subject != schema.Context + _subject.Name;
+        if (call.IsFallback && _state.OwnerOf(_subject.Name, withDeleted: true) != _subject.Name)
+        {
+            throw NotFound(given);    // the subject's records have the ids of another context
+        }
         return Visible(schema, _state.ById[(schema.Context, id)]);
     }
 

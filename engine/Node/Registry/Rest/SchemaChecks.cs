@@ -71,7 +71,7 @@ internal sealed class SchemaChecks(IReadOnlyList<ISchemaFormat> formats)
 
         bool IsSpelling(StoredSchema it) =>
             (references is [] || references.SequenceEqual(InStoredOrder(it.Content.References, normalizes)))
-            && (key ??= KeyOf(_candidate!, normalizes)) == (normalizes
+            && (key ??= Fingerprint(_candidate!.LookupKey(normalizes))) == (normalizes
                 ? it.Parsed.Normalized ??= KeyOf(state, it, normalizes)
                 : it.Parsed.Canonical ??= KeyOf(state, it, normalizes));
     }
@@ -100,8 +100,7 @@ internal sealed class SchemaChecks(IReadOnlyList<ISchemaFormat> formats)
             ? [.. references.Distinct().OrderBy(static it => it.Name, StringComparer.Ordinal)]
             : references;
 
-    private static Guid KeyOf(IParsedSchema parsed, bool normalizes) =>
-        new SchemaContent("", parsed.LookupKey(normalizes), []).Fingerprint();
+    private static Guid Fingerprint(string key) => new SchemaContent("", key, []).Fingerprint();
 
     private List<string> Compare(IParsedSchema parsed, StoredSchema old, string level)
     {
@@ -119,7 +118,7 @@ internal sealed class SchemaChecks(IReadOnlyList<ISchemaFormat> formats)
     {
         try
         {
-            return KeyOf(Parse(state, stored), normalizes);
+            return Fingerprint(Parse(state, stored).StoredKey(normalizes));
         }
         catch (InvalidSchemaException)
         {

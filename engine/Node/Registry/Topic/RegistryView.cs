@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 using Testbed.Compression;
@@ -27,6 +28,10 @@ internal sealed record RegistryView(Uuid TopicId, long End)
 
     /// <summary>The end of the last batch in or before which compaction has removed a record.</summary>
     public long CompactedEnd { get; private init; }
+
+    /// <summary>The invalid or overruled records that no later one has replaced, by their keys.</summary>
+    public ImmutableSortedDictionary<string, RegistryRecordSkipped> Skipped { get; private init; } =
+        ImmutableSortedDictionary.Create<string, RegistryRecordSkipped>(StringComparer.Ordinal);
 
     /// <summary>Replays fetched batches, up to the first one that cannot be read.</summary>
     public RegistryView After(ReadOnlySpan<byte> fetched, IShard shard)
@@ -73,9 +78,9 @@ internal sealed record RegistryView(Uuid TopicId, long End)
             skipped.Add(new RegistryRecordSkipped(offset, error.Message, Count: 1));
             return state;
         }
-
-        static string? TextOf(OptionalBytes it) => it.IsNull ? null : Encoding.UTF8.GetString(it.Bytes);
     }
+
+    private static string? TextOf(OptionalBytes it) => it.IsNull ? null : Encoding.UTF8.GetString(it.Bytes);
 
     private RegistryView? After(
         RecordBatch batch, ByteBuffer unpacked, IShard shard, List<RegistryRecordSkipped> skipped)
@@ -86,13 +91,17 @@ internal sealed record RegistryView(Uuid TopicId, long End)
         {
             return null;
         }
-        var (state, foreignEnd, hasOwn) = (State, ForeignEnd, HasOwnRecords);
+        var (state, foreignEnd, hasOwn, byKey) = (State, ForeignEnd, HasOwnRecords, Skipped);
         var records = new RecordReader(body, batch.RecordsCount);
         while (!batch.Attributes.IsControl && records.TryRead(out var record))
         {
             if (batch.OffsetOf(record) is var offset && offset >= End)
             {
+                var (key, count) = (TextOf(record.Key) ?? "", skipped.Count);
                 state = Apply(state, batch, record, skipped);
+                byKey = skipped.Count > count && !record.Value.IsNull
+                    ? byKey.SetItem(key, skipped[^1])
+                    : byKey.Remove(key);
                 foreignEnd = IsOwn(record) ? foreignEnd : offset + 1;
                 hasOwn |= IsOwn(record);
             }
@@ -100,6 +109,7 @@ internal sealed record RegistryView(Uuid TopicId, long End)
         return records.Fault != RecordFault.None ? null : this with
         {
             State = state,
+            Skipped = byKey,
             End = Math.Max(End, batch.LastOffset + 1),
             LastEpoch = batch.PartitionLeaderEpoch,
             ForeignEnd = foreignEnd,

@@ -31,6 +31,8 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
     public const string CertificateExpiring = "certificate-expiring";
     public const string RestartBlocked = "restart-blocked";
     public const string PossibleLoss = "possible-loss";
+    public const string SchemaSkipped = "schema-skipped";
+    public const string WithoutEffect = "without-effect";
 
     public const string MakeRoom = "Lower the retention of topics, move replicas away, or enlarge the disk";
     public const string CheckDisks = "Check the broker's disks and its log";

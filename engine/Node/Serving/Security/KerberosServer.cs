@@ -64,7 +64,8 @@ internal sealed class KerberosServer(IShard shard, IKerberosProvider provider, L
     {
         using var context = accepted.Context!;
         return KerberosLayers.AllowsNone(context.Unwrap(choice))
-            ? SaslStep.Success(accepted.User!, actsAs: null)
+            ? SaslStep.Success(
+                accepted.User!, actsAs: null) with { ExpiresMs = shard.WallMs + accepted.LeftMs }
             : Fail($"{accepted.User} has sent a wrong signature, or demands a security layer");
     }
 

@@ -37,6 +37,8 @@ internal sealed class NodeSecurity : IMetadataWatcher
         Tokens = new DelegationTokens(node.Shard, node.Settings.Values);
         FailedLogins = new FailedLogins(node.Shard);
         (ToBrokers, ToControllers) = (Outgoing(settings.InterBroker), Outgoing(settings.Controller));
+        string?[] ownUsers = [ToBrokers.Sasl?.User, ToControllers.Sasl?.User];
+        Deletions = new UserDeletions([.. ownUsers.OfType<string>()]);
         _configured = OwnConfig;
         node.Metadata.Watch(this);
     }
@@ -47,6 +49,8 @@ internal sealed class NodeSecurity : IMetadataWatcher
     public DelegationTokens Tokens { get; }
 
     public FailedLogins FailedLogins { get; }
+
+    public UserDeletions Deletions { get; }
 
     public ConnectionSecurity ToBrokers { get; }
 
@@ -85,7 +89,11 @@ internal sealed class NodeSecurity : IMetadataWatcher
     /// <summary>
     /// Called when the broker has caught up with the controller, before it serves requests.
     /// </summary>
-    public void OnCaughtUp() => _startImage = null;
+    public void OnCaughtUp()
+    {
+        _startImage = null;
+        Deletions.OnChanged(Users);
+    }
 
     public void OnChanged(IReadOnlyCollection<Uuid> topics)
     {
@@ -93,6 +101,7 @@ internal sealed class NodeSecurity : IMetadataWatcher
         {
             OnCaughtUp();
         }
+        Deletions.OnChanged(Users);
         if (_provider is not null && !ReferenceEquals(_configured, OwnConfig))
         {
             _configured = OwnConfig;

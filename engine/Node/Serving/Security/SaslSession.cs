@@ -21,13 +21,15 @@ namespace Testbed.Node.Serving;
 ///   authenticated   all requests                  SaslHandshake, if the session expires -> exchanging
 ///   failed          nothing                       the close after the delayed response
 /// </code>
-/// A request that the state does not allow closes the connection, and so does one after the session's expiry.
+/// A request that the state does not allow closes the connection. So does one after the session's expiry, or
+/// after the deletion of its user or token.
 /// </remarks>
 internal sealed class SaslSession(IShard shard, ServerConnection connection, SaslListener listener)
 {
     private Func<ReadOnlyMemory<byte>, SaslStep>? _answer;    // set while exchanging
     private string _mechanism = "";
     private Instant _expiresAt = Instant.Never;
+    private Func<bool>? _isRevoked;
 
     /// <summary>True while the next frame is a SASL message without a request header.</summary>
     public bool ExpectsBareMessage { get; private set; }
@@ -48,6 +50,12 @@ internal sealed class SaslSession(IShard shard, ServerConnection connection, Sas
         {
             var response = new SaslHandshakeResponse { ErrorCode = ErrorCode.IllegalSaslState };
             _ = Fail(exchange, response, "the client sent a second SaslHandshake during its login");
+        }
+        else if (_answer is null && _isRevoked?.Invoke() == true)
+        {
+            shard.Trace.Mark("session-revoked");
+            Report($"the user or token of {connection.Login.Peer!.Principal} has been deleted");
+            exchange.Disconnect();
         }
         else if (_answer is null && (isKnown ? shard.Now < _expiresAt : api == ApiKey.ApiVersions))
         {
@@ -131,6 +139,7 @@ internal sealed class SaslSession(IShard shard, ServerConnection connection, Sas
         response.AuthBytes = step.Token ?? Encoding.UTF8.GetBytes(step.Reply);
         if (peer is not null)
         {
+            _isRevoked = step.IsRevoked;
             response.SessionLifetimeMs = BeginSession(peer, step.ExpiresMs);
         }
         if (isBare && peer is not null && _mechanism == SaslCredentials.KerberosName)

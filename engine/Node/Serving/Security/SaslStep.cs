@@ -1,3 +1,4 @@
+using System;
 using Testbed.Foundation;
 using Testbed.Node.Settings;
 
@@ -28,6 +29,9 @@ internal sealed record SaslStep(string Reply)
 
     /// <summary>When the credential expires, in Unix milliseconds; null if it does not.</summary>
     public long? ExpiresMs { get; init; }
+
+    /// <summary>Tells whether the credential has been deleted since; null if it cannot be.</summary>
+    public Func<bool>? IsRevoked { get; init; }
 
     /// <summary>Fails if the client asks to act as another user, which Kafka does not allow either.</summary>
     public static SaslStep Success(string user, string? actsAs) =>

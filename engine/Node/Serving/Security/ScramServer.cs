@@ -44,13 +44,22 @@ internal sealed class ScramServer(IShard shard, ScramMechanism scram, ScramUsers
             }
             _credential = users.CredentialOf(token, scram);
             success = SaslStep.Success(token.Owner.Split(':', 2)[^1], actsAs == name ? null : actsAs)
-                with { IsByToken = true, ExpiresMs = token.ExpirationTimestamp };
+                with
+                {
+                    IsByToken = true,
+                    ExpiresMs = token.ExpirationTimestamp,
+                    IsRevoked = () => users.Token(name) is null,
+                };
         }
         else if ((_credential = users.Find(name, scram)) is null)
         {
             return users.AreUnknown
                 ? Fail(NoUsersYet) with { IsTemporary = true }
                 : Fail($"the user is unknown, or has no password for {scram.Name}");
+        }
+        else
+        {
+            success = success with { IsRevoked = users.WatchDeletion(name, scram) };
         }
         nonce += ScramText.NewNonce(shard);
         var challenge =

@@ -22,6 +22,9 @@ internal sealed class ScramUsers(IShard shard, NodeSecurity security)
     public UserScramCredentialRecord? Find(string user, ScramMechanism scram) =>
         security.Users.ScramCredentials.Find(new ScramUser(user, scram.Id));
 
+    public Func<bool>? WatchDeletion(string user, ScramMechanism scram) =>
+        security.Deletions.Watch(new ScramUser(user, scram.Id));
+
     /// <summary>Returns null if the token is unknown or has expired.</summary>
     public DelegationTokenRecord? Token(string id) =>
         security.Tokens.IsEnabled && security.Users.DelegationTokens.Find(id) is { } token

@@ -20,6 +20,10 @@ internal sealed class ControllerDeclarations(SettingList list)
     public Setting<string[]> ListenerNames { get; } = list.List("controller.listener.names")
         .Text("Names of the listeners that controllers use. Brokers connect to the first.");
 
+    public Setting<bool> NetworkIsPrivate { get; } = list.Boolean("controller.network.is.private", false)
+        .Text("Allows a controller listener without a login although clients must log in, because only the "
+            + "nodes can reach it.");
+
     public Setting<string[]> QuorumBootstrapServers { get; } = list
         .List("controller.quorum.bootstrap.servers", "")
         .Text("Addresses, as HOST:PORT, at which this node finds the controllers.");

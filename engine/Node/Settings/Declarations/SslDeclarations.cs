@@ -56,6 +56,9 @@ internal sealed class SslDeclarations(SettingList list)
         .Dynamic().PerListener()
         .Text("Certificates that this node trusts, in PEM format.");
 
+    public Setting<string?> CrlLocation { get; } = list.String("ssl.crl.location").Dynamic().PerListener()
+        .Text("File with lists of revoked certificates, in PEM or DER format.");
+
     public Setting<string?> TruststoreLocation { get; } = list.String("ssl.truststore.location").Dynamic()
         .PerListener()
         .Text("File with the certificates that this node trusts.");

@@ -66,6 +66,39 @@ public sealed class DelegationTokenTests
         Assert.Equal(Refused, LogIn());
     }
 
+    [Fact]
+    public void A_deleted_user_loses_its_connections_and_tokens()
+    {
+        var (bench, admin) = (_node.Bench, _node.Bench.Connect());
+        var credential = new AlterUserScramCredentialsRequestScramCredentialUpsertion
+        {
+            Name = "guest", Mechanism = 2, Iterations = 4096, Salt = new byte[16],
+            SaltedPassword = new byte[64],
+        };
+        bench.Ask<AlterUserScramCredentialsResponse>(
+            admin, new AlterUserScramCredentialsRequest { Upsertions = [credential] }, 0);
+        var sasl = SaslCredentials.DelegationToken(
+            ScramMechanism.Sha512, _token.TokenId, Convert.ToBase64String(_token.Hmac.Span));
+        var open = new BrokerConnection(
+            bench.ClientShard, new("n1", SecuredNode.GuestPort), new() { Security = new() { Sasl = sasl } });
+        Assert.True(IsServed());
+
+        bench.Ask<AlterUserScramCredentialsResponse>(
+            admin, new AlterUserScramCredentialsRequest { Deletions =
+                [new() { Name = "guest", Mechanism = 2 }] }, 0);
+        bench.RunForMs(100);
+
+        Assert.False(IsServed());
+        Assert.Equal(Refused, LogIn());
+
+        bool IsServed()
+        {
+            var sent = open.Send<MetadataResponse>(new MetadataRequest(), new RequestOptions(5_000));
+            bench.Until(() => sent.IsCompleted);
+            return sent.GetAwaiter().GetResult().HasResponse;
+        }
+    }
+
     private ErrorCode LogIn() => Send<MetadataResponse>(new MetadataRequest()).Error;
 
     private RequestOutcome<TResponse> Send<TResponse>(IRequest request, string? hmac = null)

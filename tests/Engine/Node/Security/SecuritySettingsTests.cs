@@ -75,6 +75,23 @@ public sealed class SecuritySettingsTests
     public void A_setting_without_effect_gets_a_warning(string line, string expected) =>
         Assert.Contains(expected, Assert.Single(Read(line).Warnings));
 
+    [Theory]
+    [InlineData("h", "C:PLAINTEXT", "", true)]
+    [InlineData("h", "C:PLAINTEXT", "controller.network.is.private=true", false)]
+    [InlineData("127.0.0.1", "C:PLAINTEXT", "", false)]
+    [InlineData("h", "C:SSL", "", true)]
+    public void An_open_controller_listener_beside_logins_is_refused(
+        string host, string protocol, string waiver, bool isRefused)
+    {
+        var reading = Read(
+            $"listeners=SASL_SSL://h:1,C://{host}:2", "controller.listener.names=C",
+            $"controller.quorum.voters=1@{host}:2",
+            $"listener.security.protocol.map=SASL_SSL:SASL_SSL,{protocol}",
+            waiver is "" ? "node.id=1" : waiver);
+
+        Assert.Equal(isRefused, reading.Errors.Any(static it => it.Contains("can act as a node")));
+    }
+
     [Fact]
     public void A_stored_restriction_gets_a_warning_only_if_it_is_not_applied()
     {
