@@ -33,7 +33,7 @@ internal sealed class NodeMeters
     public NodeMeters(NodeMonitor monitor)
     {
         _monitor = monitor;
-        Traffic = new TrafficMeters(Meter);
+        monitor.Traffic.AddTo(Meter);
         AddBroker();
         AddGroups();
         AddPartitions();
@@ -43,8 +43,6 @@ internal sealed class NodeMeters
     }
 
     public Meter Meter { get; } = new(Name);
-
-    public TrafficMeters Traffic { get; }
 
     public static Measurement<long> Of(long value, params ReadOnlySpan<(string Name, object Value)> labels)
     {
@@ -64,7 +62,7 @@ internal sealed class NodeMeters
         (_reading, _readAtMs) = (reading, Environment.TickCount64);
         if (reading is not null)
         {
-            Traffic.ForgetDeletedTopics(reading.Status.Image);
+            _monitor.Traffic.ForgetDeletedTopics(reading.Status.Image);
         }
         return reading is not null;
     }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -44,7 +45,12 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
     /// <summary>Set before the node starts, if metrics are exported.</summary>
     public Action<ClientMetricsPushed>? OnClientMetrics { get; set; }
 
-    /// <summary>The instruments. They cost nothing until their first use, and count from then on.</summary>
+    /// <summary>
+    /// Counts rare events from the start, and each request once <see cref="Meters"/> is used.
+    /// </summary>
+    public TrafficMeters Traffic { get; } = new();
+
+    /// <summary>The instruments. They cost nothing until their first use.</summary>
     public NodeMeters Meters
     {
         get
@@ -66,7 +72,7 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
         where T : struct, ITraceEvent
     {
         console.OnEvent(happened);
-        _meters?.Traffic.OnEvent(happened);
+        Traffic.OnEvent(happened);
         if (happened is AcceptingPaused or DescriptorsAwaited)
         {
             Volatile.Write(ref _descriptorsLackedAt, log.Time.GetTimestamp());
@@ -175,12 +181,16 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
             .OfType<string>(),
     ];
 
-    /// <summary>As in Kafka, a new cluster stores this setting, and then ignores the files.</summary>
+    /// <summary>
+    /// A stored value below that of the files is a problem instead, which fails the health check.
+    /// </summary>
     private static string? OverriddenMinInSync(NodeSettings settings, MetadataImage image)
     {
         const string Name = TopicRules.MinInSyncReplicasName;
         return settings.Values.Given.GetValueOrDefault(Name)?.Trim() is { } given
-            && image.Configs(ConfigResource.Cluster).TryGetValue(Name, out var stored) && stored != given
+            && image.Configs(ConfigResource.Cluster).TryGetValue(Name, out var stored)
+            && int.Parse(
+                stored, CultureInfo.InvariantCulture) > int.Parse(given, CultureInfo.InvariantCulture)
             ? $"{Name}={given} has no effect, because the cluster has stored {stored}. Remove it, or run "
                 + "testbed configs --alter --entity-type brokers --entity-default "
                 + $"--add-config {Name}={given}"

@@ -21,7 +21,8 @@ internal sealed record NodeReading(NodeStatus Status)
         "directory-offline", "replica-offline", "disk-almost-full", "no-controller", "broker-down",
         "follower-behind", "voter-replaced", "no-descriptors", "clock-jump", NodeTrouble.DiskFull,
         NodeTrouble.TaskStopped, NodeTrouble.StoreFailing, NodeTrouble.StoreSlow, NodeTrouble.ObjectDamaged,
-        NodeTrouble.ClientsRefused, NodeTrouble.PossibleLoss,
+        NodeTrouble.ClientsRefused, NodeTrouble.PossibleLoss, NodeTrouble.WithoutEffect,
+        NodeTrouble.SchemaSkipped,
         NodeTrouble.StoreConflict, NodeTrouble.StoreCopying, NodeTrouble.DeadLettersBlocked,
         NodeTrouble.LoginFailing, NodeTrouble.CertificateExpired, NodeTrouble.CertificateExpiring,
     ];

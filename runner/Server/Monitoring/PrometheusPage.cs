@@ -19,6 +19,7 @@ internal sealed class PrometheusPage : IDisposable
     private readonly List<Buckets> _histograms = [];
     private readonly Lock _lock = new();
     private StringBuilder _text = new();
+    private bool _hasNames;
     private Family? _current;    // the family whose header was written last
 
     /// <param name="meter">Its histograms must have one label, with a string as its value.</param>
@@ -34,7 +35,13 @@ internal sealed class PrometheusPage : IDisposable
             }
         };
         _listener.SetMeasurementEventCallback<long>(
-            (_, value, tags, family) => Begin((Family)family!, "", tags).Append(value).Append('\n'));
+            (_, value, tags, family) =>
+            {
+                if (_hasNames || !HasName(tags))
+                {
+                    Begin((Family)family!, "", tags).Append(value).Append('\n');
+                }
+            });
         _listener.SetMeasurementEventCallback<double>((_, value, tags, family) =>
         {
             if (family is Buckets buckets)
@@ -49,11 +56,14 @@ internal sealed class PrometheusPage : IDisposable
         _listener.Start();
     }
 
-    public string Write()
+    /// <param name="hasNames">False to leave out the series that name a topic or a group.</param>
+    public string Write(bool hasNames = true)
     {
         lock (_lock)
         {
+            _hasNames = hasNames;
             _text.Clear();
+            _text.Append(hasNames ? "" : "# The series of topics and groups need Describe on the cluster.\n");
             _current = null;
             _listener.RecordObservableInstruments();
             _histograms.ForEach(Write);
@@ -64,6 +74,18 @@ internal sealed class PrometheusPage : IDisposable
     }
 
     public void Dispose() => _listener.Dispose();
+
+    private static bool HasName(ReadOnlySpan<KeyValuePair<string, object?>> tags)
+    {
+        foreach (var tag in tags)
+        {
+            if (tag.Key is "topic" or "group" or "consumergroup" or "subject")
+            {
+                return true;
+            }
+        }
+        return false;
+    }
 
     private static string Text(object? value) => Convert.ToString(value, CultureInfo.InvariantCulture)!;
 

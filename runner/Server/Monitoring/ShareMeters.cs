@@ -16,7 +16,7 @@ internal sealed class ShareMeters
     private readonly ConcurrentDictionary<string, LetterCounts> _letters = new(StringComparer.Ordinal);
     private long _expiredLocks;
 
-    public ShareMeters(Meter meter)
+    public void AddTo(Meter meter)
     {
         meter.CreateObservableCounter(
             "testbed.share.acknowledgements",

@@ -10,9 +10,9 @@ namespace Testbed.Server.Monitoring;
 internal sealed class StoreMeters
 {
     private readonly ConcurrentDictionary<string, (long Bytes, long Errors)> _byOperation = new();
-    private readonly Histogram<double> _duration;
+    private volatile Histogram<double>? _duration;
 
-    public StoreMeters(Meter meter)
+    public void AddTo(Meter meter)
     {
         _duration = meter.CreateHistogram(
             "testbed.store.duration.seconds",
@@ -32,7 +32,7 @@ internal sealed class StoreMeters
     {
         var (bytes, errors) = _byOperation.GetValueOrDefault(request.Operation);
         _byOperation[request.Operation] = (bytes + request.Bytes, errors + (request.Problem is null ? 0 : 1));
-        _duration.Record(
+        _duration?.Record(
             request.DurationMs / 1000.0, new KeyValuePair<string, object?>("operation", request.Operation));
     }
 }

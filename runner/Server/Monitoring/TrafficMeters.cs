@@ -28,9 +28,9 @@ internal sealed class TrafficMeters
     private readonly ConcurrentDictionary<string, StrongBox<long>> _requests = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<(ApiKey, ErrorCode), StrongBox<long>> _errors = new();
     private readonly ConcurrentDictionary<int, StrongBox<long>> _registryStatuses = new();
-    private readonly Histogram<double> _duration;
-    private readonly ShareMeters _shares;
-    private readonly StoreMeters _store;
+    private readonly ShareMeters _shares = new();
+    private readonly StoreMeters _store = new();
+    private volatile Histogram<double>? _duration;
     private (string? Name, StrongBox<long> Count) _lastRequest;    // saves most lookups in _requests
     private TopicTraffic? _lastTopic;    // saves most lookups in _topics
     private long _replicatedBytes;
@@ -40,10 +40,13 @@ internal sealed class TrafficMeters
     private long _refusedRequests;
     private long _denials;
 
-    public TrafficMeters(Meter meter)
+    /// <summary>The source of one span for each request.</summary>
+    public static ActivitySource Spans => field ??= new(NodeMeters.Name);
+
+    public void AddTo(Meter meter)
     {
-        _shares = new ShareMeters(meter);
-        _store = new StoreMeters(meter);
+        _shares.AddTo(meter);
+        _store.AddTo(meter);
         _duration = meter.CreateHistogram(
             "testbed.request.duration.seconds",
             description: "Time from the start of a request to its response, with waits.",
@@ -84,9 +87,6 @@ internal sealed class TrafficMeters
                 () => _topics.Select(it => NodeMeters.Of(read(it.Value), ("topic", it.Key))),
                 description: text);
     }
-
-    /// <summary>The source of one span for each request.</summary>
-    public static ActivitySource Spans { get; } = new(NodeMeters.Name);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]    // only one case remains for each type
     public void OnEvent<T>(in T happened)
@@ -159,7 +159,7 @@ internal sealed class TrafficMeters
             _lastRequest = (name, _requests.GetOrAdd(name, static _ => new()));
         }
         _lastRequest.Count.Value++;
-        _duration.Record(took.TotalSeconds, new KeyValuePair<string, object?>("request", name));
+        _duration?.Record(took.TotalSeconds, new KeyValuePair<string, object?>("request", name));
         if (Spans.HasListeners())
         {
             using var span = Spans.StartActivity(

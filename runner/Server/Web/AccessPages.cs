@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Operations;
@@ -53,7 +54,8 @@ internal sealed class AccessPages(WebCall call, ClientSession session)
     public async Task AddAcls()
     {
         var acls = (await call.Form<Acl?[]>()).Select(Exact).ToList();
-        var problems = acls.Select(static it => AclChoices.Problem(it, "operation")).OfType<string>();
+        var problems =
+            acls.Select(static it => AclChoices.Problem(it, "operation") ?? OfType(it)).OfType<string>();
         if ((acls is [] ? "choose at least one operation" : problems.FirstOrDefault()) is { } problem)
         {
             throw WebCall.Refusal(400, problem);
@@ -73,23 +75,39 @@ internal sealed class AccessPages(WebCall call, ClientSession session)
         (await session.Query(static it => it.Users.Describe(null, WebCall.TimeoutMs), call.Cancel))
             .Select(static it => new { it.User, mechanism = it.Mechanism.Name, it.Iterations }));
 
-    /// <summary>A null password deletes the credential.</summary>
-    public async Task ChangeUser()
+    /// <summary>
+    /// Sets a password for the offered mechanisms, and for those that the user has, so that no earlier
+    /// password goes on working. A null password deletes the user.
+    /// </summary>
+    public async Task ChangeUser(IEnumerable<ScramMechanism> offered)
     {
-        var (user, name, password, iterations) = await call.Form<UserForm>();
-        var mechanism = ScramMechanism.Find(name)
-            ?? throw WebCall.Refusal(400, "mechanism: give SCRAM-SHA-256 or SCRAM-SHA-512");
+        var (user, password, iterations) = await call.Form<UserForm>();
         if (password is "" || iterations is < ScramMechanism.IterationsMin or > ScramMechanism.IterationsMax)
         {
             throw WebCall.Refusal(400, "give a password, and "
                 + $"{ScramMechanism.IterationsMin} to {ScramMechanism.IterationsMax} iterations");
         }
-        await session.Query(
-            it => password is null
-                ? it.Users.Delete(user, mechanism, ChangeMs)
-                : it.Users.Set(new(user, mechanism, iterations), password, ChangeMs),
-            call.Cancel);
-        await call.Respond(new { changed = user });
+        var all = await session.Query(static it => it.Users.Describe(null, WebCall.TimeoutMs), call.Cancel);
+        var stored = all.Where(it => it.User == user).Select(static it => it.Mechanism).ToList();
+        if (stored is [] && password is not null && user != user.Trim())
+        {
+            throw WebCall.Refusal(400, "the name begins or ends with a blank; remove it");
+        }
+        var mechanisms = password is null ? stored : [.. stored.Union(offered)];
+        if (mechanisms is [] && password is not null)
+        {
+            throw new CommandException("no listener of this node offers SCRAM, so the user could not log in. "
+                + "Add it to sasl.enabled.mechanisms, or prepare the user with testbed configs");
+        }
+        foreach (var mechanism in mechanisms)
+        {
+            await session.Query(
+                it => password is null
+                    ? it.Users.Delete(user, mechanism, ChangeMs)
+                    : it.Users.Set(new(user, mechanism, iterations), password, ChangeMs),
+                CancellationToken.None);    // a closed page must not leave two passwords
+        }
+        await call.Respond(new { changed = user, mechanisms = mechanisms.Select(static it => it.Name) });
     }
 
     public async Task Quotas()
@@ -115,6 +133,11 @@ internal sealed class AccessPages(WebCall call, ClientSession session)
         await call.Respond(new { changed = name });
     }
 
+    /// <summary>Only the plugins of Kafka know other types of principals.</summary>
+    private static string? OfType(Acl acl) => acl.Principal.StartsWith("User:", StringComparison.Ordinal)
+        ? null
+        : $"no user matches '{acl.Principal}': write User:NAME.";
+
     /// <summary>As a filter, an ACL with Any or Match would delete many ACLs.</summary>
     private static Acl Exact(Acl? acl) => acl is
     {
@@ -124,7 +147,7 @@ internal sealed class AccessPages(WebCall call, ClientSession session)
         ? acl
         : throw WebCall.Refusal(400, "an ACL names one resource type, pattern, operation and permission");
 
-    private sealed record UserForm(string User, string Mechanism, string? Password, int Iterations);
+    private sealed record UserForm(string User, string? Password, int Iterations);
 
     /// <summary>The entity has a name for each of its types. A null name means the default.</summary>
     private sealed record QuotaForm(Dictionary<string, string?> Entity, string Name, double? Value);

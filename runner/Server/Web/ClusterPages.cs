@@ -1,28 +1,29 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Text;
-using System.Text.Unicode;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Maintenance.Health;
-using Testbed.Node.Settings;
 using Testbed.Operations;
 using Testbed.Operations.Cluster;
 using Testbed.Operations.Sessions;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Server.Web;
 
-/// <summary>The console's data about brokers, controllers, disks and settings.</summary>
+/// <summary>The console's data about brokers, controllers and disks.</summary>
 internal sealed class ClusterPages(WebCall call, ClientSession session)
 {
+    private const long ProbeMs = 2_000;
+
     public async Task Overview()
     {
         var health = await session.Maintain(HealthCheck.Run, call.Cancel);
         var partitions = health.Topics.SelectMany(static it => it.Partitions).ToList();
         var denied = health.Problems.FindAll(static it => it.IsDenied);
+        var silent = await Task.WhenAll(health.Running.Select(IdIfSilent));
         await call.Respond(new
         {
             health.ClusterId,
@@ -35,6 +36,7 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
                 address = $"{it.Address}",
                 it.Rack,
                 it.IsFenced,
+                isSilent = silent.Contains(it.Id),
                 leaders = partitions.Count(one => one.Leader == it.Id),
                 replicas = partitions.Count(one => one.Replicas.Contains(it.Id.Value)),
             }),
@@ -94,59 +96,15 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
             stored[(partition, broker)].Max(static it => (long?)it.Replica.SizeBytes);
     }
 
-    public async Task Settings()
-    {
-        var (kind, name) = Resource();
-        var result = await session.Run(
-            it => new Admin(it).DescribeConfigs(kind, [name], WebCall.TimeoutMs), call.Cancel);
-        ThrowIfFailed(result.Error, result.Message);
-        var described = result.Value![0];
-        if (described.Error == ErrorCode.UnknownTopicOrPartition)
+    /// <summary>Without a quorum, nobody can fence a dead broker.</summary>
+    private Task<NodeId?> IdIfSilent(BrokerDescription broker) => session.Run<NodeId?>(
+        async cluster =>
         {
-            throw ClientErrors.NoSuchTopic(name);
-        }
-        ThrowIfFailed(described.Error, described.Message);
-        await call.Respond(described.Entries.OrderBy(static it => it.Name, StringComparer.Ordinal).Select(
-            static it => new
-            {
-                it.Name,
-                it.Value,
-                it.IsDefault,
-                it.IsReadOnly,
-                it.IsSensitive,
-                source = ConfigTypeNames.Source(it.Source),
-                documentation = SettingDocumentation.Of(it.Name),
-            }));
-    }
-
-    /// <summary>The body is the value, because URLs are logged. An empty body removes the setting.</summary>
-    public async Task ChangeSetting()
-    {
-        var (kind, name) = Resource();
-        var body = await call.Body(Limits.StringMaxBytes, "no setting can be longer");
-        var value = body.Count == 0 ? null
-            : Utf8.IsValid(body) ? Encoding.UTF8.GetString(body)
-            : throw WebCall.Refusal(400, "give the value in UTF-8");
-        var change = new AlterConfigOp(call.Required("name"), value);
-        var outcome = await session.Query(
-            it => it.AlterConfigs(kind, name, [change], ClientSession.ChangeTimeoutMs), call.Cancel);
-        ThrowIfFailed(outcome.Error, outcome.Message);
-        await call.Respond(new { changed = change.Name });
-    }
-
-    private static void ThrowIfFailed(ErrorCode error, string? message)
-    {
-        if (error != ErrorCode.None)
-        {
-            throw new CommandException(error == ErrorCode.BrokerNotAvailable
-                ? "this broker is down or unknown; only a running broker shows its settings"
-                : ClientErrors.Words(error, message)) { Error = error };
-        }
-    }
-
-    private (ConfigResourceKind Kind, string Name) Resource() => call["topic"] is { } topic
-        ? (ConfigResourceKind.Topic, topic)
-        : (ConfigResourceKind.Broker, call.Required("broker"));
+            var outcome = await cluster.Send<MetadataResponse>(
+                broker.Id, new MetadataRequest { Topics = [] }, new(ProbeMs) { OutlastsThrottling = true });
+            return outcome.HasResponse ? null : broker.Id;
+        },
+        call.Cancel);
 
     private async Task<IEnumerable<object>> DisksOf(BrokerDescription broker)
     {

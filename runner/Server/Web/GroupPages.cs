@@ -144,7 +144,8 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
     {
         var group = call.Required("group");
         var offsets = new SortedDictionary<TopicPartition, Offset>();
-        foreach (var it in await ReadPlan())
+        var plan = await ReadPlan();
+        foreach (var it in plan)
         {
             offsets[new TopicPartition(it.Topic, it.Partition)] = new Offset(it.Offset);
         }
@@ -152,6 +153,14 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
         if (found is { Members.Count: > 0 })
         {
             throw new CommandException($"group '{group}' has active members; stop its consumers first");
+        }
+        var committed = plan.Any(static it => it.Committed is not null) ? await queries.Committed(group) : [];
+        if (plan.Any(
+            it => it.Committed is { } shown && committed.TryGetValue(new(it.Topic, it.Partition), out var now)
+            && now.Offset.Value != shown && now.Offset.Value != it.Offset))
+        {
+            throw new CommandException("the group has committed other offsets since the preview; preview "
+                + "again");
         }
         await queries.Alter(group, offsets);
         await call.Respond(new { changed = offsets.Count });

@@ -64,8 +64,9 @@ internal sealed class MessageScan
         + string.Join(',', _ranges.Select(static it => $"{it.Key}:{it.Value.Next}:{it.Value.End}"));
 
     /// <summary>
-    /// Finds the offsets to read. The parameter `from` is oldest, newest, tail or an offset. With tail,
-    /// the ends of a cursor are replaced by the present ones, and a recreated topic is read anew.
+    /// Finds the offsets to read. The parameter `from` is oldest, newest, tail, cursor or an offset, and
+    /// `last` is an offset. With tail, the ends of a cursor are replaced by the present ones, and a recreated
+    /// topic is read anew. With cursor, only its ranges are read.
     /// </summary>
     public static async Task<MessageScan> Begin(WebCall call, ClientSession session, MessageFilter filter)
     {
@@ -107,11 +108,26 @@ internal sealed class MessageScan
                 // This end comes first, so that new records do not look like an open transaction.
                 var written = await scan.Find(index, OffsetFinder.Latest, IsolationLevel.ReadUncommitted);
                 var end = await scan.Find(index, OffsetFinder.Latest);
+                var limit = call.Number("last", max: long.MaxValue - 1) + 1 ?? long.MaxValue;
+                scan.Uncommitted.AddRange(end < Math.Min(written, limit) ? [index] : []);
+                end = Math.Min(end, limit);
                 scan._ranges[index] = (isKnown ? range.Next : await scan.Start(index, end, back), end);
-                scan.Uncommitted.AddRange(end < written ? [index] : []);
             }
         }
         return scan;
+    }
+
+    /// <summary>
+    /// Like <see cref="Begin"/>, for an export or a copy, which must not leave out a partition.
+    /// </summary>
+    public static async Task<MessageScan> BeginWhole(
+        WebCall call, ClientSession session, RecordSchemas schemas)
+    {
+        var scan = await Begin(call, session, new(call, schemas));
+        scan.RecordBytesMax = WebLimits.FetchBytes;    // only a search keeps copies of the JSON
+        return scan.Unavailable is [var lost, ..]
+            ? throw new CommandException($"partition {lost} has no leader, so its records would be missing")
+            : scan;
     }
 
     /// <summary>
@@ -201,7 +217,7 @@ internal sealed class MessageScan
 
     private async Task<long> Start(int partition, long end, int back)
     {
-        if (_call["from"] == "tail")
+        if (_call["from"] is "tail" or "cursor")
         {
             return end;
         }

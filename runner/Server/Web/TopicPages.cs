@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text.Json;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -17,10 +18,20 @@ internal sealed class TopicPages(WebCall call, ClientSession session)
 {
     private const long ThrottledTimeoutMs = 3_600_000;
 
-    public static async Task<TopicDescription> Describe(ClientSession session, string topic, WebCall call) =>
-        await new TopicAdminQueries(session, call.Cancel).Describe([topic]) is [var found]
-            ? found
+    /// <summary>The parameter topicId names the topic that the page has shown.</summary>
+    public static async Task<TopicDescription> Describe(ClientSession session, string topic, WebCall call)
+    {
+        var found = await new TopicAdminQueries(session, call.Cancel).Describe([topic]) is [var only]
+            ? only
             : throw new CommandException($"topic '{topic}' does not exist");
+        return topic == call["topic"] && call["topicId"] is { } shown && shown != $"{found.Id}"
+            ? throw new CommandException(
+                $"topic '{topic}' was created again meanwhile, so nothing was changed")
+            : found;
+    }
+
+    public static bool IsInternal(TopicDescription it) =>
+        it.IsInternal || it.Name == OwnClients.RegistryTopic;
 
     public async Task List() => await call.Respond(
         (await new TopicAdminQueries(session, call.Cancel).List()).Select(static it => new
@@ -56,12 +67,16 @@ internal sealed class TopicPages(WebCall call, ClientSession session)
 
     public async Task Delete()
     {
-        var name = (await UsersTopic()).Name;
-        await Change(name, (admin, timeoutMs) => admin.DeleteTopics([name], timeoutMs));
-        await call.Respond(new { deleted = name });
+        var topic = await UsersTopic();
+        await Change(topic.Name, async (admin, timeoutMs) => (await admin.DeleteTopic(topic.Id, timeoutMs))
+            .With(static IReadOnlyList<TopicOutcome> (it) => [it]));
+        await call.Respond(new { deleted = topic.Name });
     }
 
-    /// <summary>Deletes the records of one partition or of all, below an offset or up to the end.</summary>
+    /// <summary>
+    /// Deletes the records of one partition or of all, below an offset or up to the end. The body has the
+    /// ends that the page has shown, so that later records stay.
+    /// </summary>
     public async Task DeleteRecords()
     {
         var (only, below) = (call.Number("partition", 0, int.MaxValue), call.Number("below"));
@@ -71,11 +86,14 @@ internal sealed class TopicPages(WebCall call, ClientSession session)
         {
             throw WebCall.Refusal(400, $"give a partition from 0 to {last}");
         }
-        var results = await Task.WhenAll(topic.Partitions.Where(it => only is null || it.Index == only)
-            .Select(it => session.Run(
-                cluster => new Admin(cluster).DeleteRecords(
-                    new(topic.Name, it.Index), below ?? OffsetFinder.Latest, ClientSession.ChangeTimeoutMs),
-                call.Cancel)));
+        var shown = await ShownEnds();
+        var ends = topic.Partitions.Where(it => only is null || it.Index == only).ToDictionary(
+            it => new TopicPartition(topic.Name, it.Index),
+            it => below ?? (shown is [] ? OffsetFinder.Latest : shown.ElementAtOrDefault(it.Index))
+                ?? throw new CommandException($"the end of partition {it.Index} was not known; try again"));
+        var results = await Task.WhenAll(ends.Select(it => session.Run(
+            cluster => new Admin(cluster).DeleteRecords(it.Key, it.Value, ClientSession.ChangeTimeoutMs),
+            call.Cancel)));
         if (Array.FindAll(results, static it => it.Error != ErrorCode.None) is [var first, ..] failed)
         {
             var words = first.Error switch
@@ -102,6 +120,7 @@ internal sealed class TopicPages(WebCall call, ClientSession session)
         var (starts, ends) = ((await ofLeaders)[0], (await ofLeaders)[1]);
         await call.Respond(topic.Partitions.OrderBy(static it => it.Index).Select(it => new
         {
+            topicId = $"{topic.Id}",
             it.Index,
             leader = it.Leader == NodeId.None ? (int?)null : it.Leader.Value,
             start = starts.GetValueOrDefault(new(topic.Name, it.Index)),
@@ -117,8 +136,19 @@ internal sealed class TopicPages(WebCall call, ClientSession session)
         }));
     }
 
-    private static bool IsInternal(TopicDescription it) =>
-        it.IsInternal || it.Name == OwnClients.RegistryTopic;
+    private async Task<long?[]> ShownEnds()
+    {
+        var body = await call.Body(WebLimits.DocumentBytes, "delete one partition at a time");
+        try
+        {
+            return body.Count == 0 ? [] : JsonSerializer.Deserialize<long?[]>(body, JsonSerializerOptions.Web)
+                ?? [];
+        }
+        catch (JsonException)
+        {
+            throw WebCall.Refusal(400, "the body must list the end of each partition");
+        }
+    }
 
     private async Task<TopicDescription> UsersTopic()
     {

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Client;
+using Testbed.Operations;
 using Testbed.Operations.Sessions;
 using Testbed.Operations.Transactions;
 
@@ -25,8 +26,19 @@ internal sealed class TransactionPages(WebCall call, ClientSession session)
         await call.Respond(new { transactions, warning = await _queries.ListWarning() });
     }
 
-    public async Task Abort() =>
-        await call.Respond(new { fenced = (await _queries.Fence(call.Required("id"))).TransactionalId });
+    /// <summary>The parameter `transaction` names the one that the page has shown.</summary>
+    public async Task Abort()
+    {
+        var now = await _queries.Describe(call.Required("id"));
+        if (now.State != "Ongoing" || NameOf(now) != call.Required("transaction"))
+        {
+            throw new CommandException("this transaction has ended meanwhile, so nothing was aborted");
+        }
+        await call.Respond(new { fenced = (await _queries.Fence(now.TransactionalId)).TransactionalId });
+    }
+
+    private static string? NameOf(TransactionDescription? it) =>
+        it is null ? null : $"{it.Identity.Id.Value}-{it.Identity.Epoch}-{it.StartTimeMs}";
 
     private static bool IsOpen(string state) =>
         state == "Ongoing" || state.StartsWith("Prepare", StringComparison.Ordinal);
@@ -39,6 +51,7 @@ internal sealed class TransactionPages(WebCall call, ClientSession session)
         return new
         {
             id = listed.TransactionalId,
+            transaction = NameOf(found),
             state,
             coordinator = listed.Coordinator.Value,
             producerId = listed.ProducerId.Value,

@@ -7,6 +7,8 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.AspNetCore.Http;
 using Testbed.Foundation;
+using Testbed.Operations;
+using Testbed.Wire;
 
 namespace Testbed.Server.Web;
 
@@ -48,6 +50,29 @@ internal sealed class WebCall(HttpContext http)
         : throw Refusal(400, $"{name} is longer than the limit of {Limits.StringMaxBytes} bytes");
 
     public static BadHttpRequestException Refusal(int status, string message) => new(message, status);
+
+    public static int StatusOf(Exception failure) => failure switch
+    {
+        BadHttpRequestException refusal => refusal.StatusCode,
+        CommandException
+        {
+            Error: ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed
+                or ErrorCode.ClusterAuthorizationFailed or ErrorCode.TransactionalIdAuthorizationFailed,
+        } => 403,
+        _ => 422,
+    };
+
+    /// <summary>Returns the parameters and the login for work that outlasts this request.</summary>
+    public WebCall Detached(CancellationToken stop)
+    {
+        var copy = new DefaultHttpContext { RequestAborted = stop };
+        copy.Request.Method = Method;
+        copy.Request.QueryString = http.Request.QueryString;
+        copy.Request.Headers.Authorization = http.Request.Headers.Authorization;
+        copy.Connection.RemoteIpAddress = http.Connection.RemoteIpAddress;
+        copy.Features.Set(Connection);
+        return new(copy) { IsTransfer = IsTransfer };
+    }
 
     /// <summary>Returns a parameter that need not fit into a string of Kafka's protocol.</summary>
     public string? Unbounded(string name) =>

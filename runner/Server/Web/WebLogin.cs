@@ -12,7 +12,6 @@ using Testbed.Node.Settings;
 using Testbed.Operations;
 using Testbed.Operations.Sessions;
 using Testbed.Schemas;
-using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Server.Web;
@@ -20,6 +19,7 @@ namespace Testbed.Server.Web;
 /// <summary>
 /// Connects to the node's Kafka listener with the credentials of an HTTP request. The broker therefore checks
 /// the login and every permission itself. No login is cached, so a revoked password or ACL applies at once.
+/// Brokers see the node's address, so the console refuses a user whose own address has fewer rights.
 /// </summary>
 internal sealed class WebLogin(WebSettings settings, NodeHost node, WebSessions sessions)
 {
@@ -72,35 +72,36 @@ internal sealed class WebLogin(WebSettings settings, NodeHost node, WebSessions 
                 call.Cancel);
             if (isKnown)
             {
+                await RequireSameRights(call, session);
                 await (call.IsTransfer ? sessions.Transfer(call, () => page(session)) : page(session));
             }
             return isKnown;
         });
 
     /// <summary>Requires a user who may describe the cluster.</summary>
-    public Task RequireOperator(WebCall call) =>
-        settings.IsOpen ? Task.CompletedTask
-        : NamesUsersByCertificate ? RequireOperatorByCertificate(call)
-        : Try(call, async session => await session.Run(Probe, call.Cancel) switch
+    public async Task RequireOperator(WebCall call)
+    {
+        if (!settings.IsOpen && !await MayDescribeCluster(call, logsDenial: true))
         {
-            ErrorCode.None or ErrorCode.SecurityDisabled => true,
-            ErrorCode.SaslAuthenticationFailed => false,
-            _ => throw WebCall.Refusal(403, NeedsDescribe),
-        });
+            throw WebCall.Refusal(403, NeedsDescribe);
+        }
+    }
 
     /// <summary>
-    /// Like <see cref="RequireOperator"/>, but open on loopback if the listener has no login. A node that
-    /// waits for its cluster can then still show why.
+    /// Whether a request is of an operator. Unlike <see cref="RequireOperator"/>, it needs no login.
     /// </summary>
-    public Task RequireOperatorIfNamed(WebCall call) =>
-        settings.IsLoopback && !Listener.Protocol.UsesSasl() && !settings.NeedsCertificate
-            ? Task.CompletedTask
-            : RequireOperator(call);
+    public async Task<bool> IsOperator(WebCall call)
+    {
+        var lacksLogin = Listener.Protocol.UsesSasl()
+            ? call.Http.Request.Headers.Authorization.Count == 0
+            : settings.NeedsCertificate && call.Connection.Peer.Name is null;
+        return settings.IsOpen || (!lacksLogin && await MayDescribeCluster(call, logsDenial: false));
+    }
 
     /// <summary>Checks the login, and returns a function that calls the registry as that user.</summary>
     public async Task<Func<RegistryRequest, Task<RegistryResponse>>> Registry(WebCall call)
     {
-        var who = Requester.Of(await UserOf(call), $"{call.Http.Connection.RemoteIpAddress}");
+        var who = At(call, await UserOf(call));
         var cause = settings.IsReadOnly && settings.RegistryFollowsConsole ? "http.console=read-only" : null;
         return it => node.CallRegistry(it with { Who = who, ReadOnlyBy = cause }, SchemaFormats.All);
     }
@@ -130,11 +131,25 @@ internal sealed class WebLogin(WebSettings settings, NodeHost node, WebSessions 
         throw WebCall.Refusal(401, "use the button Sign out of the console");
     }
 
+    /// <summary>A session without SASL is anonymous, whatever certificate the browser has.</summary>
+    public async Task<string> UserOf(ClientSession session) => session.Security.Sasl is { } sasl
+        ? await UserOf(sasl) ?? throw WebCall.Refusal(401, "the token has expired")
+        : Requester.Anonymous;
+
     public async Task ShowUser(WebCall call) => await call.Respond(new
     {
         name = await UserOf(call) is var user && user == Requester.Anonymous ? null : user,
         canSignOut = Listener.Protocol.UsesSasl(),
     });
+
+    /// <summary>
+    /// An IPv4 client of a socket for both families has an address of the form ::ffff:10.0.0.7.
+    /// </summary>
+    private static Requester At(WebCall call, string user) => call.Http.Connection.RemoteIpAddress switch
+    {
+        { IsIPv4MappedToIPv6: true } mapped => Requester.Of(user, $"{mapped.MapToIPv4()}"),
+        var address => Requester.Of(user, $"{address}"),
+    };
 
     private async Task<string> UserOf(WebCall call)
     {
@@ -146,22 +161,33 @@ internal sealed class WebLogin(WebSettings settings, NodeHost node, WebSessions 
         string? user = null;
         await Try(call, async session =>
         {
-            var sasl = await session.Run(LogIn, call.Cancel);
-            user = sasl is { Mechanism: SaslCredentials.BearerName }
-                ? await node.UserOfToken(Listener, sasl.Secret!)
-                : sasl?.User;
+            user = await session.Run(LogIn, call.Cancel) is { } sasl ? await UserOf(sasl) : null;
             return user is not null;
         });
         return user!;
     }
 
-    private async Task RequireOperatorByCertificate(WebCall call)
+    private async Task<string?> UserOf(SaslCredentials sasl) => sasl.Mechanism == SaslCredentials.BearerName
+        ? await node.UserOfToken(Listener, sasl.Secret!)
+        : sasl.User;
+
+    private async Task<bool> MayDescribeCluster(WebCall call, bool logsDenial) =>
+        await node.MayDescribeCluster(At(call, await UserOf(call)), logsDenial).WaitAsync(call.Cancel);
+
+    private async Task RequireSameRights(WebCall call, ClientSession session)
     {
-        var user = call.Connection.Peer.Name ?? throw WebCall.Refusal(403, NeedsHttps);
-        if (!await node.MayDescribeCluster(Requester.Of(user, $"{call.Http.Connection.RemoteIpAddress}"))
-            .WaitAsync(call.Cancel))
+        if (!settings.HasAuthorizer)
         {
-            throw WebCall.Refusal(403, NeedsDescribe);
+            return;
+        }
+        var user = await UserOf(session);
+        var who = At(call, user);
+        List<Requester> asSeen = [.. OwnAddresses.All.Select(host => Requester.Of(user, host))];
+        if (await node.FindNarrowingAcl(who, asSeen).WaitAsync(call.Cancel) is not null)
+        {
+            throw WebCall.Refusal(
+                403, $"an ACL gives {who.Principal} fewer rights at {who.Host} than at this "
+                + "node, whose address the brokers would see. Use the testbed command, or change that ACL");
         }
     }
 
@@ -179,34 +205,15 @@ internal sealed class WebLogin(WebSettings settings, NodeHost node, WebSessions 
         $"the node cannot reach its advertised address {address}: {ClientErrors.Words(reason)}. If it "
             + "reaches another listener with the same protocol, put that one first in listeners");
 
-    /// <summary>Sends a request that needs Describe on the cluster, and no other node.</summary>
-    private async EngineTask<ErrorCode> Probe(ClusterClient client)
-    {
-        var response = await AskOwnNode<DescribeAclsResponse>(client, new DescribeAclsRequest
-        {
-            ResourceTypeFilter = (sbyte)AclResource.Cluster,
-            PatternTypeFilter = 1,
-            Operation = 1,
-            PermissionType = 1,
-        });
-        return response?.ErrorCode ?? ErrorCode.SaslAuthenticationFailed;
-    }
-
     /// <summary>Sends a request that needs only a login. Returns the credentials if they are right.</summary>
-    private async EngineTask<SaslCredentials?> LogIn(ClusterClient client) =>
-        await AskOwnNode<MetadataResponse>(client, new MetadataRequest { Topics = [] }) is null
-            ? null
-            : client.Options.Connections.Security.Sasl;
-
-    /// <summary>Returns null for wrong credentials.</summary>
-    private async EngineTask<TResponse?> AskOwnNode<TResponse>(ClusterClient client, IRequest request)
-        where TResponse : class, IResponse<TResponse>
+    private async EngineTask<SaslCredentials?> LogIn(ClusterClient client)
     {
         var connection = new BrokerConnection(client.Shard, Address, client.Options.Connections);
-        var outcome = await connection.Send<TResponse>(request, new RequestOptions(WebCall.TimeoutMs));
+        var outcome = await connection.Send<MetadataResponse>(
+            new MetadataRequest { Topics = [] }, new RequestOptions(WebCall.TimeoutMs));
         var problem = connection.LoginProblem;
         connection.Close();
-        return outcome.TryResponse(out var response) ? response
+        return outcome.HasResponse ? client.Options.Connections.Security.Sasl
             : outcome.Reason == CloseReason.Authentication && !Refused(problem) ? null
             : throw Unreachable(Address, outcome.Reason);
     }

@@ -12,7 +12,6 @@ using Testbed.Node.Registry;
 using Testbed.Operations;
 using Testbed.Operations.Sessions;
 using Testbed.Server.Monitoring;
-using Testbed.Wire;
 
 namespace Testbed.Server.Web;
 
@@ -30,18 +29,18 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
         ["GET /metrics"] = static (web, call, login) => web.Metrics(call, login),
         ["GET /"] = static (_, call, _) => Asset(call),
         ["GET /api/about"] = static (web, call, _) =>
-            call.Respond(new { readOnly = web.IsReadOnly, importBytesMax = WebLimits.ImportBytes }),
+            call.Respond(new { readOnly = web.Settings.IsReadOnly, importBytesMax = WebLimits.ImportBytes }),
         ["GET /api/node"] = static (web, call, login) => web.Node(call, login),
         ["GET /api/user"] = static (_, call, login) => login.ShowUser(call),
         ["GET /api/sign-out"] = static (_, call, _) => WebLogin.SignOut(call),
         ["POST /api/run"] = static (web, call, login) => web.Run(call, login),
-        ["GET /run"] = static (web, call, _) => web._runs.Show(call),
+        ["GET /run"] = static (web, call, login) => web.ShowRun(call, login),
         ["GET /api/cluster"] = Page(static (call, it) => new ClusterPages(call, it).Overview()),
         ["GET /api/quorum"] = Page(static (call, it) => new ClusterPages(call, it).Quorum()),
         ["GET /api/disks"] = Page(static (call, it) => new ClusterPages(call, it).Disks()),
         ["GET /api/reassignments"] = Page(static (call, it) => new ClusterPages(call, it).Reassignments()),
-        ["GET /api/settings"] = Page(static (call, it) => new ClusterPages(call, it).Settings()),
-        ["POST /api/settings"] = Page(static (call, it) => new ClusterPages(call, it).ChangeSetting()),
+        ["GET /api/settings"] = Page(static (call, it) => new SettingPages(call, it).List()),
+        ["POST /api/settings"] = Page(static (call, it) => new SettingPages(call, it).Change()),
         ["GET /api/topics"] = Page(static (call, it) => new TopicPages(call, it).List()),
         ["POST /api/topics"] = Page(static (call, it) => new TopicPages(call, it).Create()),
         ["GET /api/partitions"] = Page(static (call, it) => new TopicPages(call, it).Partitions()),
@@ -52,13 +51,16 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
         ["GET /api/messages"] = Messages(static it => it.Find()),
         ["GET /api/exportable"] = Messages(static it => it.CheckExport()),
         ["GET /api/export"] = Messages(static it => it.Export()),
-        ["POST /api/messages"] = Messages(static it => it.Import()),
-        ["POST /api/copy"] = Messages(static it => it.Copy()),
+        ["POST /api/messages"] = Jobs(static it => it.Import(), hasBody: true),
+        ["POST /api/copy"] = Jobs(static it => it.Copy()),
+        ["GET /api/jobs"] = Jobs(static it => it.List()),
+        ["GET /api/refused"] = Jobs(static it => it.Refusals()),
+        ["POST /api/stop-job"] = Jobs(static it => it.Stop()),
         ["POST /api/encode"] = Messages(static it => it.Encode()),
         ["GET /api/subjects"] = static (web, call, login) => SubjectsPage.List(call, login, web._sessions),
         ["GET /api/groups"] = Page(static (call, it) => new GroupPages(call, it).List()),
         ["GET /api/group"] = static (web, call, login) =>
-            web.AsUser(call, login, it => new GroupPages(call, it).Describe(web.IsReadOnly)),
+            web.AsUser(call, login, it => new GroupPages(call, it).Describe(web.Settings.IsReadOnly)),
         ["GET /api/reset"] = Page(static (call, it) => new GroupPages(call, it).Preview()),
         ["POST /api/reset"] = Transfer(static (call, it) => new GroupPages(call, it).Reset()),
         ["GET /api/lags"] = Page(static (call, it) => new GroupPages(call, it).Lags()),
@@ -69,12 +71,14 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
         ["POST /api/acls"] = Page(static (call, it) => new AccessPages(call, it).AddAcls()),
         ["POST /api/delete-acl"] = Page(static (call, it) => new AccessPages(call, it).DeleteAcl()),
         ["GET /api/users"] = Page(static (call, it) => new AccessPages(call, it).Users()),
-        ["POST /api/users"] = Page(static (call, it) => new AccessPages(call, it).ChangeUser()),
+        ["POST /api/users"] = static (web, call, login) =>
+            web.AsUser(call, login, it => new AccessPages(call, it).ChangeUser(web.Settings.ScramMechanisms)),
         ["GET /api/quotas"] = Page(static (call, it) => new AccessPages(call, it).Quotas()),
         ["POST /api/quotas"] = Page(static (call, it) => new AccessPages(call, it).ChangeQuota()),
     };
 
     private readonly WebSessions _sessions = new();
+    private readonly RecordJobs _jobs = new(logger);
     private readonly RunPages _runs = new(monitor.Program);
     private readonly Lazy<PrometheusPage> _prometheus = new(() => new PrometheusPage(monitor.Meters.Meter));
     private int _runningCount;
@@ -84,7 +88,7 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
     /// <summary>The method and path of every route. Any other GET asks for a file of the console.</summary>
     public static IEnumerable<string> Routes => Handlers.Keys;
 
-    private bool IsReadOnly => settings.IsReadOnly;
+    private WebSettings Settings => settings;
 
     public async Task Handle(HttpContext http)
     {
@@ -103,7 +107,7 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
         }
         catch (Exception error) when (error is CommandException or BadHttpRequestException)
         {
-            await Fail(http, StatusOf(error), error.Message);
+            await Fail(http, WebCall.StatusOf(error), error.Message);
         }
         catch (Exception error) when (error.GetBaseException() is OutOfMemoryException)
         {
@@ -118,6 +122,7 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
 
     public void Dispose()
     {
+        _jobs.Dispose();
         _sessions.Dispose();
         _runs.Dispose();
         if (_prometheus.IsValueCreated)
@@ -125,17 +130,6 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
             _prometheus.Value.Dispose();
         }
     }
-
-    private static int StatusOf(Exception failure) => failure switch
-    {
-        BadHttpRequestException refusal => refusal.StatusCode,
-        CommandException
-        {
-            Error: ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed
-                or ErrorCode.ClusterAuthorizationFailed or ErrorCode.TransactionalIdAuthorizationFailed,
-        } => 403,
-        _ => 422,
-    };
 
     private async Task Fail(HttpContext http, int status, string message)
     {
@@ -166,6 +160,14 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
 
     private static Handler Messages(Func<MessagePages, Task> page) => (web, call, login) =>
         Transfer((_, it) => page(new MessagePages(call, it, new(call, login))))(web, call, login);
+
+    private static Handler Jobs(Func<JobPages, Task> page, bool hasBody = false) =>
+        async (web, call, login) =>
+    {
+        call.IsTransfer = hasBody;
+        await web.RequireServing();
+        await page(new JobPages(call, login, web._jobs));
+    };
 
     private async Task Route(WebCall call)
     {
@@ -217,14 +219,19 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
 
     private async Task AsUser(WebCall call, WebLogin login, Func<ClientSession, Task> page)
     {
+        await RequireServing();
+        await login.AsUser(call, page);
+    }
+
+    private async Task RequireServing()
+    {
         if (await Read() is { Status: { IsServing: false } status })
         {
             throw WebCall.Refusal(503, $"node {status.Id} does not serve clients, because {status.NotReady}");
         }
-        await login.AsUser(call, page);
     }
 
-    /// <summary>Needs no login, so that probes work. Outside loopback it reveals only the verdict.</summary>
+    /// <summary>Needs no login, so that probes work. Only an open node on loopback gives a reason.</summary>
     private async Task Health(WebCall call, bool needsReady)
     {
         var problem = await monitor.Read(isComplete: false) is not { } reading ? "it does not respond"
@@ -232,24 +239,26 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
             : null;
         var verdict = needsReady ? "ready" : "live";
         call.Http.Response.StatusCode = problem is null ? 200 : 503;
-        var reason = settings.IsLoopback ? $": {problem}" : "";
+        var reason = settings is { IsLoopback: true, IsOpen: true } ? $": {problem}" : "";
         await call.Respond("text/plain", problem is null ? $"{verdict}\n" : $"not {verdict}{reason}\n");
     }
 
+    /// <summary>On loopback, anyone gets the series that name no topic or group.</summary>
     private async Task Metrics(WebCall call, WebLogin login)
     {
         await (settings.IsLoopback ? Task.CompletedTask : login.RequireOperator(call));
+        var hasNames = !settings.IsLoopback || await login.IsOperator(call);
         var page = _prometheus.Value;
         if (!await monitor.Meters.Refresh())
         {
             throw NoResponse();
         }
-        await call.Respond("text/plain; version=0.0.4", page.Write());
+        await call.Respond("text/plain; version=0.0.4", page.Write(hasNames));
     }
 
     private async Task Node(WebCall call, WebLogin login)
     {
-        await login.RequireOperatorIfNamed(call);
+        await login.RequireOperator(call);
         var reading = await Read();
         await call.Respond(new
         {
@@ -266,6 +275,12 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
     {
         await login.RequireOperator(call);
         await _runs.Record(call);
+    }
+
+    private async Task ShowRun(WebCall call, WebLogin login)
+    {
+        await login.RequireOperator(call);
+        await _runs.Show(call);
     }
 
     private async Task<NodeReading> Read() => await monitor.Read(isComplete: false) ?? throw NoResponse();

@@ -34,7 +34,7 @@ internal sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSe
     public IReadOnlyList<string> AllowedHosts { get; private init; } = [];
 
     /// <summary>True if the listener lets any client do anything.</summary>
-    public bool IsOpen => Security.Protocol == SecurityProtocol.Plaintext && !HasAuthorizer;
+    public bool IsOpen => !Security.Protocol.UsesSasl() && !NeedsCertificate && !HasAuthorizer;
 
     public bool HasAuthorizer { get; private init; }
 
@@ -53,6 +53,13 @@ internal sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSe
     /// </summary>
     internal bool RegistryFollowsConsole =>
         !IsOnlyRegistry && Node?.Values.Get(Setting.Node.SchemaRegistry) is null;
+
+    /// <summary>The mechanisms of SCRAM that any listener of the node offers.</summary>
+    internal IEnumerable<ScramMechanism> ScramMechanisms => Node!.Security.Listeners
+        .Where(static it => it.Protocol.UsesSasl())
+        .SelectMany(static it => it.Mechanisms)
+        .Select(ScramMechanism.Find)
+        .OfType<ScramMechanism>();
 
     private bool? NeedsCertificateNow { get; init; }
 

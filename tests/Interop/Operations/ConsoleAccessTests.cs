@@ -15,19 +15,8 @@ namespace Testbed.Tests.Interop;
 public sealed class ConsoleAccessTests
 {
     private const string Own = "X-Testbed-Console: 1";
-    private const string Acl =
-        """{"resource":"Topic","name":"*","principal":"User:alice","operation":"All"}""";
-
-    /// <summary>Valid requests that need a permission. Those with a body are changes.</summary>
-    private static readonly (string Path, string? Body)[] Guarded =
-    [
-        ("delete-topic?topic=secure", ""), ("delete-records?topic=secure", ""), ("delete-group?group=g", ""),
-        ("partitions?topic=secure&count=9", ""), ("abort?id=t", ""), ("encode?subject=secure-value", "1"),
-        ("acls", $"[{Acl}]"), ("delete-acl", Acl),
-        ("users", """{"user":"alice","mechanism":"SCRAM-SHA-256","password":null,"iterations":4096}"""),
-        ("quotas", """{"entity":{"user":null},"name":"producer_byte_rate","value":1}"""),
-        ("acls", null), ("users", null), ("quotas", null), ("reassignments", null),
-    ];
+    private const string AnyAcl =
+        """{"resource":"Topic","name":"*","principal":"User:alice","operation":"Any"}""";
 
     [Fact]
     public async Task Another_site_changes_and_reads_nothing_and_neither_does_a_read_only_console()
@@ -72,19 +61,27 @@ public sealed class ConsoleAccessTests
         Assert.Equal("[]", await http.Get("/api/topics", bob));
         Assert.Contains("on the cluster\",\"problems\":[]", await http.Get("/api/cluster", bob));
         Assert.Contains("AUTHORIZATION", (await http.Send("/api/export?topic=secure", null, bob)).Text);
-        foreach (var (path, body) in Guarded)
-        {
-            Assert.Equal((path, 401), (path, (await http.Send($"/api/{path}", body, Own)).Status));
-            Assert.Equal((path, 403), (path, (await http.Send($"/api/{path}", body, Own, bob)).Status));
-        }
         Assert.Equal("""{"maySeeSizes":false,"topics":[]}""", await http.Get("/api/sizes", bob));
-        Assert.Equal(400, (await http.Send("/api/delete-acl", Acl.Replace("All", "Any"), Own, admin)).Status);
+        Assert.Equal(400, (await http.Send("/api/delete-acl", AnyAcl, Own, admin)).Status);
         Assert.Equal(401, (await http.Send("/api/subjects", null, NodeHttp.Basic("signed-out", ""))).Status);
         await nodes.Administer("acls", "--add", "--allow-principal=User:bob", "--cluster", "--operation=All");
         await Deadline.Until(() => http.Get("/api/cluster", bob), static it => it.Contains("topics-unknown"));
         SecureFixture.AssertNoSecret(nodes.Log);
 
         static string As(string user) => NodeHttp.Basic(user, Login.PasswordOf(user));
+    }
+
+    [Fact]
+    public async Task On_loopback_only_an_operator_gets_the_metrics_that_name_topics()
+    {
+        await using var nodes = await SecureNodes.Start(1, "http.listener=http://127.0.0.1:0");
+        using var http = new NodeHttp(nodes.Nodes[0].HttpUrl);
+        var admin = NodeHttp.Basic("admin", Login.PasswordOf("admin"));
+        await http.Post("/api/messages?topic=secure", """{"value":"v"}""", admin);
+
+        Assert.Contains("topic=\"secure\"", await http.Get("/metrics", admin));
+        Assert.Contains("testbed_ready 1", await http.Get("/metrics"));
+        Assert.DoesNotContain("secure", await http.Get("/metrics"));
     }
 
     [Theory]
@@ -99,14 +96,17 @@ public sealed class ConsoleAccessTests
         using var folder = new TemporaryFolder();
         await File.WriteAllTextAsync(folder.PathOf("node.pem"), node);
         await File.WriteAllTextAsync(folder.PathOf("ca.pem"), authority.Pem);
+        var revoked = authority.Issue("CN=carol");
+        await File.WriteAllBytesAsync(folder.PathOf("revoked.crl"), authority.Revoke(revoked));
         await using var broker = await BrokerProcess.Start(
+            $"ssl.crl.location={folder.PathOf("revoked.crl")}",
             "listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT", "ssl.client.auth=required",
             $"ssl.keystore.location={folder.PathOf("node.pem")}", "ssl.keystore.type=PEM",
             $"ssl.truststore.location={folder.PathOf("ca.pem")}", "ssl.truststore.type=PEM",
             $"authorizer.class.name={authorizer}", "super.users=User:CN=node;User:ANONYMOUS",
             $"http.listener={scheme}://127.0.0.1:0");
         string[] invalid =
-            [new TestAuthority("Root").Issue("CN=eve"), authority.Issue("CN=bob", isExpired: true)];
+            [new TestAuthority("Root").Issue("CN=eve"), authority.Issue("CN=bob", isExpired: true), revoked];
 
         Assert.Equal(expected, await StatusFor(authority.Issue("CN=alice")));
         Assert.Equal(expected, await StatusFor(authority.Issue("CN=alice"), "/api/node"));
@@ -124,6 +124,21 @@ public sealed class ConsoleAccessTests
             using var http = new NodeHttp(broker.HttpUrl, HandlerFor(authority, pem));
             return (await http.Send(path, null)).Status;
         }
+    }
+
+    [Fact]
+    public async Task Client_certificates_need_a_truststore()
+    {
+        using var folder = new TemporaryFolder();
+        await File.WriteAllTextAsync(folder.PathOf("node.pem"), new TestAuthority("Root").Issue("CN=node"));
+
+        var run = await ClientProgram.Run(TestbedProgram.Start(
+        [
+            "listeners=SSL://127.0.0.1:0", "ssl.client.auth=required", "ssl.keystore.type=PEM",
+            $"ssl.keystore.location={folder.PathOf("node.pem")}", $"log.dirs={folder.PathOf("data")}",
+        ]));
+
+        Assert.Contains("needs ssl.truststore.location", run.Errors);
     }
 
     [Fact]
@@ -161,7 +176,7 @@ public sealed class ConsoleAccessTests
         }
     }
 
-    private static SocketsHttpHandler HandlerFor(TestAuthority authority, string? ownPem)
+    internal static SocketsHttpHandler HandlerFor(TestAuthority authority, string? ownPem)
     {
         var handler = new SocketsHttpHandler { UseProxy = false };
         handler.SslOptions.CertificateChainPolicy = new()

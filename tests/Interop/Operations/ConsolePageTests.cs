@@ -1,4 +1,7 @@
 using System;
+using System.Collections.Generic;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -82,6 +85,31 @@ public sealed class ConsolePageTests
 
         Assert.True(await script.Ends(TimeSpan.FromMinutes(10)), script.OutputText);
         Assert.Equal(AdminSteps, script.Result().Succeeded(broker).Lines);
+    }
+
+    [FactWith(Need.Chromium)]
+    public async Task Over_TLS_each_action_does_what_the_page_has_shown()
+    {
+        await using var nodes = await SecureNodes.Start(
+            1, "http.listener=https://0.0.0.0:0", "transaction.state.log.num.partitions=1");
+        using var certificate = X509CertificateLoader.LoadCertificateFromFile(nodes.PathOf("node.pem"));
+        var key = SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo());
+        var command = Clients.BrowserCommand(
+            "console-actions.mjs", nodes.Nodes[0].HttpUrl.Replace("0.0.0.0", nodes.Hosts[0]),
+            nodes.PathOf(""),
+            nodes.At("SASL_PLAINTEXT").Bootstrap, Login.PasswordOf("admin"));
+        await using var script = ChildProcess.Start(command with
+        {
+            Environment = new Dictionary<string, string>(command.Environment)
+            {
+                ["SERVER_KEY"] = Convert.ToBase64String(key),
+                ["NODE_EXTRA_CA_CERTS"] = nodes.Truststore,
+            },
+        });
+
+        Assert.True(await script.Ends(TimeSpan.FromMinutes(10)), script.OutputText);
+
+        Assert.Equal(14, script.Result().Succeeded(nodes.Nodes[0]).Lines.Count);
     }
 
     private static async EngineTask<bool> CreateGroups(ClusterClient cluster)

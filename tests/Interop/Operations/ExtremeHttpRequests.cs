@@ -15,7 +15,7 @@ namespace Testbed.Tests.Interop;
 /// <param name="topicIds">The id of each topic that exists.</param>
 internal sealed class ExtremeHttpRequests(Random random, SortedDictionary<string, string> topicIds)
 {
-    private const string Scan = "topic from? partition? cursor? key? value? header? since? until?";
+    private const string Scan = "topic from? last? partition? cursor? key? value? header? since? until?";
     private const string Header = """{"key":""},""";
     private const int MiB = 1024 * 1024;
 
@@ -55,17 +55,20 @@ internal sealed class ExtremeHttpRequests(Random random, SortedDictionary<string
         ["POST /api/delete-acl"] = "",
         ["POST /api/users"] = "",
         ["POST /api/quotas"] = "",
-        ["POST /api/abort"] = "id",
+        ["POST /api/abort"] = "id transaction",
+        ["GET /api/jobs"] = "topic",
+        ["GET /api/refused"] = "job",
+        ["POST /api/stop-job"] = "job",
         ["POST /api/encode"] = "subject message?",
         ["POST /api/partitions"] = "topic count",
         ["POST /api/delete-topic"] = "topic",
         ["POST /api/delete-records"] = "topic partition? below?",
         ["POST /api/delete-group"] = "group",
         ["POST /api/run"] = "",
-        ["POST /api/settings"] = "topic? broker name",
+        ["POST /api/settings"] = "topic? broker name confirmed?",
         ["POST /api/topics"] = "name partitions? replicas?",
-        ["POST /api/messages"] = "topic partitions?",
-        ["POST /api/copy"] = $"to {Scan}",
+        ["POST /api/messages"] = "topic partitions? job?",
+        ["POST /api/copy"] = $"to job? {Scan}",
         ["POST /api/reset"] = "group",
     };
 
@@ -125,7 +128,7 @@ internal sealed class ExtremeHttpRequests(Random random, SortedDictionary<string
         "/api/acls" => $"[{Acl()}]",
         "/api/delete-acl" => Acl(),
         "/api/users" => $$"""
-            {"user":{{Field("eve")}},"mechanism":{{Field("SCRAM-SHA-256")}},"password":{{Field("p")}},
+            {"user":{{Field("eve")}},"password":{{Field("p")}},
              "iterations":{{Rarely(Number, "4096")}}}
             """,
         "/api/quotas" => $$"""

@@ -21,7 +21,7 @@ internal sealed class NodeHttp(string url, HttpMessageHandler? handler = null) :
         var method = body is null ? HttpMethod.Get : HttpMethod.Post;
         using var request = new HttpRequestMessage(method, url + path)
         {
-            Content = body is null ? null : new StringContent(body),
+            Content = body is null ? null : new StringContent(body, null, "application/json"),
         };
         foreach (var header in headers.Select(static it => it.Split(": ", 2)))
         {

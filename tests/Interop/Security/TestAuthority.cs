@@ -67,6 +67,19 @@ internal sealed class TestAuthority
         return $"{key.ExportPkcs8PrivateKeyPem()}\n{issued.ExportCertificatePem()}\n{_intermediates}";
     }
 
+    /// <summary>Returns a revocation list with the certificate of this keystore.</summary>
+    public byte[] Revoke(string pem)
+    {
+        using var certificate = X509Certificate2.CreateFromPem(pem);
+        var list = new CertificateRevocationListBuilder();
+        list.AddEntry(certificate);
+        return list.Build(
+            _own.SubjectName, X509SignatureGenerator.CreateForECDsa(_own.GetECDsaPrivateKey()!), 1,
+            Now.AddDays(1),
+            HashAlgorithmName.SHA256,
+            X509AuthorityKeyIdentifierExtension.CreateFromCertificate(_own, false, true));
+    }
+
     private X509Certificate2 Sign(CertificateRequest request, DateTimeOffset from, DateTimeOffset to) =>
         request.Create(_own, from, to, RandomNumberGenerator.GetBytes(8));
 }

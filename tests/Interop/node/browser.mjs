@@ -1,4 +1,5 @@
 // Drives the console in Chromium, for a script whose first arguments are the console's URL and a folder.
+// SERVER_KEY is the hash of the one public key that the browser trusts.
 // With SCREENSHOTS=DIR it saves every page that it looks at, and checks each in all four looks.
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
@@ -10,7 +11,10 @@ export const screenshots = process.env.SCREENSHOTS;
 export const markup = '<img src=x onerror=alert(1)>';
 const looks = [[400, 'dark'], ...screenshots ? [[400, 'light'], [1280, 'dark']] : [], [1280, 'light']];
 
-export const browser = await chromium.launch({ executablePath: '/usr/bin/chromium' });
+export const browser = await chromium.launch({
+  executablePath: '/usr/bin/chromium',
+  args: process.env.SERVER_KEY ? [`--ignore-certificate-errors-spki-list=${process.env.SERVER_KEY}`] : [],
+});
 export const page = await (await browser.newContext({ viewport: { width: 1280, height: 800 } })).newPage();
 page.setDefaultTimeout(90_000);
 export const troubles = [];

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import kafkajs from 'kafkajs';
 import { browser, look, lookAtAll, markup, open, page, screenshots, sees, step, troubles } from './browser.mjs';
+import { confirm, fill, press, row, signIn, unfold } from './forms.mjs';
 
 const [url, , bootstrap] = process.argv.slice(2);
 const sasl = { mechanism: 'plain', username: 'admin', password: 'secret' };
@@ -18,25 +19,7 @@ const post = async (path, ...lines) => {
   const response = await fetch(`${url}/${path}`, { method: 'POST', headers, body: lines.map(it => JSON.stringify(it)).join('\n') });
   assert.ok(response.ok, await response.text());
 };
-const press = (name, within = page) => within.getByRole('button', { name, exact: true }).first().press('Enter');
-const unfold = text => page.locator('summary', { hasText: text }).press('Enter');
-const row = text => page.locator('tbody tr', { hasText: text });
-const fill = async fields => {
-  for (const [name, value] of Object.entries(fields)) {
-    await page.locator(`[name="${name}"]`).fill(value);
-  }
-};
-const confirm = async (action, fields = {}, within = page) => {
-  await press(`${action}…`, within);
-  await fill(fields);
-  await press(action);
-};
 const firstRowHas = text => page.locator('tbody tr:first-child', { hasText: text }).waitFor();
-const signIn = async (user, password) => {
-  await page.goto(`${url.replace('//', `//${user}:${password}@`)}/api/user`);
-  await page.goto(url);
-  await page.locator('header', { hasText: user }).waitFor();
-};
 
 await step('shows the user', async () => {
   await signIn('admin', 'secret');

@@ -75,6 +75,8 @@ await step('follows', async () => {
   await press('button', 'Stop');
 });
 await step('exports', async () => {
+  await press('button', 'Search');
+  await sees('72 records shown');
   await press(null, 'Export or copy');
   const [download] = await Promise.all([page.waitForEvent('download'), press('link', 'Export as JSON lines')]);
   const keys = readFileSync(await download.path(), 'utf8').trim().split('\n').map(line => JSON.parse(line).key);
@@ -98,6 +100,9 @@ await step('changes a setting', async () => {
   await sees('INVALID_CONFIG');
   await type('New value', '123456789');
   await press('button', 'Save');
+  await type('Type the name', 'orders');
+  await look('loss', true);
+  await press('button', 'Change and delete');
   await sees('set for this topic');
 });
 await step('resets offsets', async () => {
@@ -133,6 +138,7 @@ await step('shows errors', async () => {
 await step('shows a lost broker', async () => {
   process.kill(Number(otherPid), 'SIGKILL');
   await open('brokers');
+  await sees(/^(down|not responding)$/);
   await sees('is down, cut off or still starting');
   await lookAtAll('down', screenshots ? pages : ['topics']);
   await open('topics');

@@ -66,10 +66,13 @@ export function Acls({ readOnly }) {
 export function Users({ readOnly }) {
   const list = useData('users');
   const save = async (values, form) => {
-    await change('users', values, list);
+    const { mechanisms } = await post('users', {}, JSON.stringify(values));
+    list.reload();
     form.reset();
-    return `Set the password of ${values.user}.`;
+    return `Set the password of ${values.user} for ${mechanisms.join(' and ')}.`;
   };
+  const usersOf = rows => [...Map.groupBy(rows, it => it.user).values()]
+    .map(all => ({ ...all[0], mechanisms: all.map(it => it.mechanism).join(', ') }));
   return html`
     <${Frame} page="users" />
     <${Loaded} from=${list}>${rows => html`
@@ -78,17 +81,16 @@ export function Users({ readOnly }) {
         <${Addition} title="Add a user, or change a password" action="Save" onValues=${save}>
           <${Field} label="Name" name="user" autocomplete="off" required />
           <${Field} label="Password" name="password" type="password" autocomplete="new-password" required />
-          <${Choice} label="Mechanism" name="mechanism" options=${['SCRAM-SHA-256', 'SCRAM-SHA-512']} />
           <${Field} label="Iterations" name="iterations" type="number" min="4096" max="16384" defaultValue="4096" required />
         <//>`}
-      <${Table} label="Users" rows=${rows} id=${it => it.mechanism + it.user} find=${it => it.user} empty="There are no SCRAM users." columns=${[
+      <${Table} label="Users" rows=${usersOf(rows)} id=${it => it.user} find=${it => it.user} empty="There are no SCRAM users." columns=${[
         named('User', it => it.user, 'long'),
-        named('Mechanism', it => it.mechanism, 'short'),
+        named('Mechanisms', it => it.mechanisms),
         ['Permissions', it => html`<a href=${href('acls', { filter: `User:${it.user} ` })}>ACLs</a>`],
         measure('Iterations', it => it.iterations),
         !readOnly && ['Action', it => html`
-          <${Confirm} action="Delete" question=${`Delete the password of ${it.user}?`} onConfirm=${() => change('users', { ...it, password: null }, list)}>
-            <p>The user can no longer log in with ${it.mechanism}. The user's ACLs and quotas stay.</p>
+          <${Confirm} action="Delete" question=${`Delete user ${it.user}?`} onConfirm=${() => change('users', { ...it, password: null }, list)}>
+            <p>The user's connections and delegation tokens end. The ACLs and quotas stay.</p>
           <//>`, 'number'],
       ]} />`}
     <//>`;

@@ -23,7 +23,7 @@ async function send(path, parameters, options) {
     error: response.ok ? 'the response was cut off' : `the node has answered ${response.status} ${response.statusText}`,
   }));
   if (!response.ok || body.error) {
-    throw Object.assign(new Error(body.error ?? body.message), { status: response.status });
+    throw Object.assign(new Error(body.error ?? body.message), { status: response.status, job: body.state && body });
   }
   return body;
 }
@@ -61,6 +61,9 @@ export function useParameter(name) {
   const [value, setValue] = useState(place().parameters[name] ?? '');
   return [value, next => (setValue(next), remember({ [name]: next }))];
 }
+
+// Names an action, so that the node carries it out once, however often it is sent.
+export const newId = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
 
 export const pause = ms => new Promise(resolve => setTimeout(resolve, ms));
 
@@ -100,9 +103,10 @@ export const useData = (path, parameters = {}, refreshMs) =>
 export function useWork() {
   const [state, setState] = useState({});
   const running = useRef();
-  const stop = () => {
+  // Ends the work. The function gets its last text, and returns what of that stays true.
+  const stop = (lasting = () => undefined) => {
     running.current?.abort();
-    setState(before => ({ text: before.text }));
+    setState(before => ({ text: lasting(before.text) }));
   };
   const start = async work => {
     running.current?.abort();

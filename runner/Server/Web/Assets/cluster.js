@@ -12,7 +12,7 @@ export const Brokers = ({ node }) => html`
     <${Facts} of=${{ 'Cluster id': clusterId, [`Version of node ${node?.id}`]: node?.version }} />
     <${Table} label="Brokers" rows=${brokers} empty="No broker is known." columns=${[
       ['Broker', it => html`<a href=${href('broker', { id: it.id })}>Broker\u00a0${it.id}</a>`],
-      ['State', it => html`<${Verdict} problem=${it.isFenced && 'down'} otherwise="up" />`],
+      ['State', it => html`<${Verdict} problem=${it.isFenced ? 'down' : it.isSilent && 'not responding'} otherwise="up" />`],
       ['Address', it => it.address],
       ['Rack', it => it.rack ?? '–'],
       measure('Leaders', it => it.leaders),

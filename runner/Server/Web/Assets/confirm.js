@@ -3,7 +3,7 @@ import { useEffect, useRef, useState } from './vendor.js';
 import { useWork } from './api.js';
 import { Field, Form, html, Outcome } from './parts.js';
 
-function Question({ action, question, typed, onConfirm, onClose, children }) {
+export function Question({ action, question, typed, onConfirm, onClose, children }) {
   const dialog = useRef();
   const work = useWork();
   useEffect(() => dialog.current.showModal(), []);
@@ -30,10 +30,11 @@ function Question({ action, question, typed, onConfirm, onClose, children }) {
 }
 
 // A button that asks the question first. With `typed`, the user must type that name. onConfirm gets the fields among
-// the children. If it fails, the dialog stays and shows why.
+// the children. If it fails, the dialog stays and shows why. The question keeps what it was opened with, so that a
+// refresh of the page cannot turn it to something else.
 export function Confirm(question) {
-  const [isOpen, setOpen] = useState(false);
+  const [asked, setAsked] = useState();
   return html`
-    <button aria-haspopup="dialog" onClick=${() => setOpen(true)}>${question.action}…</button>
-    ${isOpen && html`<${Question} ...${question} onClose=${() => setOpen(false)} />`}`;
+    <button aria-haspopup="dialog" onClick=${() => setAsked(question)}>${question.action}…</button>
+    ${asked && html`<${Question} ...${asked} onClose=${() => setAsked()} />`}`;
 }

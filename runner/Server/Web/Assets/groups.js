@@ -99,10 +99,14 @@ function Reset({ id, isActive, reload }) {
   const work = useWork();
   const previewButton = useRef();
   const preview = ({ topic, value }) => work.start(async signal => {
-    setPlan(await get('reset', { group: id, topic, to, value: to === 'time' ? Date.parse(`${value}Z`) : value }, signal));
+    setPlan();
+    const found = await get('reset', { group: id, topic, to, value: to === 'time' ? Date.parse(`${value}Z`) : value }, signal);
+    signal.aborted || setPlan(found);
     return 'Nothing has been changed yet.';
   });
-  const apply = () => work.isBusy || work.start(async () => {
+  const applying = useWork();
+  const apply = () => applying.isBusy || applying.start(async () => {
+    work.stop();
     const { changed } = await post('reset', { group: id }, JSON.stringify(plan));
     previewButton.current?.focus();    // the pressed button disappears
     setPlan();
@@ -112,7 +116,8 @@ function Reset({ id, isActive, reload }) {
   return html`
     <h2>Reset offsets</h2>
     ${isActive && html`<p class="quiet">Stop the group's consumers before you apply a reset.</p>`}
-    <${Form} work=${work} onValues=${preview} onInput=${() => setPlan()}>
+    <${Form} work=${work} onValues=${values => (applying.isBusy || applying.stop(), preview(values))}
+      onInput=${() => (work.stop(), setPlan())}>
       <${Field} label="Topic" name="topic" placeholder="all of the group" />
       <${Choice} label="Reset to" options=${targets} value=${to} onInput=${event => setTo(event.target.value)} />
       ${to === 'time' && html`<${Field} label="Time (UTC)" name="value" type="datetime-local" step="1" required />`}
@@ -120,7 +125,7 @@ function Reset({ id, isActive, reload }) {
       ${to === 'shift' && html`<${Field} label="Records" name="value" type="number" required />`}
       <button ref=${previewButton}>Preview</button>
     <//>
-    <${Outcome} of=${work} />
+    <${Outcome} of=${applying.isBusy || applying.text || applying.error ? applying : work} />
     ${plan && html`
       <${Table} label="Preview" rows=${plan} empty="The group has no offsets. Name a topic." columns=${[
         ['Topic', it => it.topic],

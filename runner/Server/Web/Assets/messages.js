@@ -1,6 +1,7 @@
 // Searching, following, copying and exporting the records of a topic.
-import { useEffect, useState } from './vendor.js';
-import { get, pause, place, post, remember, url, useParameter, useWork } from './api.js';
+import { useEffect, useRef, useState } from './vendor.js';
+import { get, newId, pause, place, remember, url, useParameter, useWork } from './api.js';
+import { Jobs, useJobs } from './jobs.js';
 import { Choice, count, Field, Form, html, offsetLink, Outcome, plural, Problem, time } from './parts.js';
 import { Preview, Record, views } from './record.js';
 import { Table } from './table.js';
@@ -10,6 +11,9 @@ const tailRecords = 500;
 const retryMs = 3000;
 
 const msOf = text => text ? Date.parse(`${text}Z`) : undefined;
+
+// The last millisecond of that second. A browser leaves out the seconds if they are zero.
+const endOf = text => text ? msOf(text) + (text.includes('.') ? 0 : 999) : undefined;
 
 // Says what a slice lacks. The notes of earlier slices stay true, except in a live tail.
 const notesOf = ({ result, depth, uncommitted }) => [
@@ -21,6 +25,8 @@ const notesOf = ({ result, depth, uncommitted }) => [
 
 const slowed = slice => slice.throttleMs > 0 && slice.left > 0 ? ' Your quota slows this down.' : '';
 
+const stopped = text => `Stopped. ${text?.match(/[\d,]+ records? shown, [\d,]+ read/)?.[0].concat('.') ?? ''}`;
+
 function useSearch() {
   const [state, setFound] = useState({});
   const { notes = [], skipped } = state;
@@ -29,7 +35,7 @@ function useSearch() {
   // Reads slice after slice, until a page is full. A live tail never ends.
   const read = (wanted, cursor, before = []) => search.start(async (signal, report) => {
     let [found, scanned, told, floorMs] = [before, 0, cursor ? notes : [], -Infinity];
-    let large = cursor && skipped;
+    let [large, firstCursor] = [cursor && skipped];
     const [isTail, isNewest] = [wanted.from === 'tail', wanted.from === 'newest'];
     while (!signal.aborted) {
       const slice = await get('messages', { ...wanted, cursor }, signal).catch(error => {
@@ -50,13 +56,14 @@ function useSearch() {
           .sort((a, b) => b.timestamp - a.timestamp).slice(0, pageRecords)
         : [...found, ...more];
       [cursor, scanned] = [slice.cursor, scanned + slice.scanned];
+      firstCursor ??= cursor;
       told = [...new Set([...isTail ? [] : told, ...notesOf(slice)])];
       if (slice.result.skipped > 0) {
         large = { total: (large?.total ?? 0) + slice.result.skipped, first: large?.first ?? slice.result.firstSkipped };
       }
       const hasRest = slice.left > 0;
-      setFound({
-        records: found, unavailable: slice.unavailable, skipped: large, firstNew: before.length,
+      signal.aborted || setFound({
+        cursor, firstCursor, isTail, records: found, unavailable: slice.unavailable, skipped: large, firstNew: before.length,
         notes: isNewest && hasRest ? [...told, 'Newer records may not have been read yet.'] : told,
         rest: hasRest && !isTail && !isNewest && { wanted, cursor },
       });
@@ -71,22 +78,27 @@ function useSearch() {
   return { ...search, ...state, read, clear: () => setFound({}) };
 }
 
-// Exports or copies all records that match the filter.
-function Transfer({ filter, readOnly }) {
+// The offsets that a live tail has read between two of its cursors, as a cursor.
+function followed(first, last) {
+  const [[firstId, ...starts], [id, ...ends]] = [first, last].map(cursor => cursor.split(',').map(it => it.split(':')));
+  const startOf = partition => (`${firstId}` === `${id}` && starts.find(it => it[0] === partition)?.[1]) || 0;
+  return [id, ...ends.filter(it => it[0]).map(([partition, next]) => `${partition}:${startOf(partition)}:${next}`)].join(',');
+}
+
+// Exports or copies the records that match the filter. After a live tail, these are only the ones that it has read.
+function Transfer({ filter: fields, search, readOnly }) {
   const copying = useWork();
   const exporting = useWork();
-  const copy = ({ to }) => copying.start(async (signal, report) => {
-    for (let [cursor, stored, told] = [undefined, 0]; ;) {
-      const slice = await post('copy', { ...filter, to, cursor }, '', signal);
-      [cursor, stored] = [slice.cursor, stored + slice.result.stored];
-      told ??= notesOf(slice);
-      if (slice.left === 0) {
-        return [`Copied ${plural(stored, 'record')} to ${to}.`, ...told].join(' ');
-      }
-      report(`${count(stored)} copied, ${count(slice.left)} to go. Keep this page open.${slowed(slice)}`);
-      await pause(slice.throttleMs);
-    }
+  const copies = useJobs(fields.topic, 'copy');
+  const { firstCursor, cursor, isTail } = search;
+  const filter = isTail ? { ...fields, from: 'cursor', cursor: followed(firstCursor, cursor) } : { ...fields, cursor: cursor?.split(',')[0].concat(',') };
+  const job = useRef();
+  useEffect(() => (copying.isBusy || copying.stop(), exporting.stop()), [fields]);
+  const copy = ({ to }, form) => copying.start(async () => {
+    await copies.start('copy', { ...filter, to, job: job.current });
+    form.reset();
   });
+
   // A browser cancels a refused download without showing the reason.
   const download = event => {
     event.preventDefault();
@@ -98,17 +110,19 @@ function Transfer({ filter, readOnly }) {
     });
   };
   return html`
-    <details>
-      <summary>Export ${readOnly ? '' : 'or copy '}all matches of the last search</summary>
-      <p><a href=${url('api/export', filter)} download=${`${filter.topic}.jsonl`} onClick=${download}>Export as JSON lines</a></p>
-      <${Outcome} of=${exporting} />
-      ${!readOnly && html`
-        <${Form} work=${copying} onValues=${copy}>
-          <${Field} label="Copy to topic" name="to" required />
-          <button>Copy</button>
-        <//>
-        <${Outcome} of=${copying} />`}
-    </details>`;
+    ${cursor && html`
+      <details>
+        <summary>Export ${readOnly ? '' : 'or copy '}${isTail ? 'the matches of this live tail' : 'all matches in the topic, also those not shown'}</summary>
+        <p><a href=${url('api/export', filter)} download=${`${filter.topic}.jsonl`} onClick=${download}>Export as JSON lines</a></p>
+        <${Outcome} of=${exporting} />
+        ${!readOnly && html`
+          <${Form} work=${copying} onValues=${copy} onInput=${() => job.current = newId()}>
+            <${Field} label="Copy to topic" name="to" required />
+            <button>Copy</button>
+          <//>
+          <${Outcome} of=${copying} />`}
+      </details>`}
+    <${Jobs} of=${copies} />`;
 }
 
 function SearchForm({ given, search, onValues }) {
@@ -116,7 +130,8 @@ function SearchForm({ given, search, onValues }) {
   const submit = (values, form) => {
     // Newest and a live tail choose their own start.
     form.elements.offset.value = values.show === 'oldest' ? values.offset.replace(/\D/g, '') : '';
-    onValues({ ...values, offset: form.elements.offset.value });
+    form.elements.last.value = values.show === 'tail' ? '' : values.last.replace(/\D/g, '');
+    onValues({ ...values, offset: form.elements.offset.value, last: form.elements.last.value });
   };
   return html`
     <${Form} onValues=${submit} class="search">
@@ -125,13 +140,14 @@ function SearchForm({ given, search, onValues }) {
       ${field('Header', 'header', { placeholder: 'name=text' })}
       ${field('Partition', 'partition', { type: 'number', min: 0, placeholder: 'all' })}
       ${field('From offset', 'offset', { inputmode: 'numeric', pattern: '[0-9, ]+', placeholder: 'oldest' })}
+      ${field('To offset', 'last', { inputmode: 'numeric', pattern: '[0-9, ]+', placeholder: 'newest' })}
       <div class="row wide">
         ${field('From (UTC)', 'since', { type: 'datetime-local', step: 1 })}
         ${field('Until (UTC)', 'until', { type: 'datetime-local', step: 1 })}
         <button class="main" name="show" value="oldest">Search</button>
         <button name="show" value="newest">Newest</button>
         <button name="show" value="tail">Live tail</button>
-        ${search.isBusy && html`<button type="button" onClick=${search.stop}>Stop</button>`}
+        ${search.isBusy && html`<button type="button" onClick=${() => search.stop(stopped)}>Stop</button>`}
       </div>
     <//>`;
 }
@@ -175,8 +191,8 @@ export function Messages({ topic, readOnly }) {
   const [given] = useState(place().parameters);
   const [filter, setFilter] = useState({ topic });
   const search = useSearch();
-  const begin = ({ show = 'newest', key, value, header, partition, offset, since, until }) => {
-    const next = { topic, key, value, header, partition, from: offset, since: msOf(since), until: msOf(until) };
+  const begin = ({ show = 'newest', key, value, header, partition, offset, last, since, until }) => {
+    const next = { topic, key, value, header, partition, from: offset, last, since: msOf(since), until: endOf(until) };
     setFilter(next);
     search.clear();
     search.read({ ...next, from: offset || show });
@@ -184,6 +200,6 @@ export function Messages({ topic, readOnly }) {
   useEffect(() => begin(given), []);
   return html`
     <${SearchForm} given=${given} search=${search} onValues=${values => (remember(values), begin(values))} />
-    <${Transfer} filter=${filter} readOnly=${readOnly} />
+    <${Transfer} filter=${filter} search=${search} readOnly=${readOnly} />
     <${Found} search=${search} filter=${filter} />`;
 }

@@ -88,8 +88,12 @@ export const Choice = ({ options, ...rest }) => html`
   <//>`;
 
 // Calls onValues with the named fields and the form. While its work runs, it ignores a second submission.
-export const Form = ({ onValues, work, children, ...rest }) => html`
-  <form ...${rest} onSubmit=${event => {
+// The outcome of the work goes when a field changes, because it is about the earlier values.
+export const Form = ({ onValues, onInput, work, children, ...rest }) => html`
+  <form ...${rest} onInput=${event => {
+    work?.isBusy || work?.stop();
+    onInput?.(event);
+  }} onSubmit=${event => {
     event.preventDefault();
     work?.isBusy || onValues(Object.fromEntries(new FormData(event.target, event.submitter)), event.target);
   }}>${children}</form>`;

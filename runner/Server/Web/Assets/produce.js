@@ -1,7 +1,10 @@
 // Producing and importing records.
-import { useEffect, useState } from './vendor.js';
-import { get, post, useWork } from './api.js';
+import { useEffect, useRef, useState } from './vendor.js';
+import { get, newId, post, useWork } from './api.js';
+import { Jobs, useJobs } from './jobs.js';
 import { Check, Choice, count, Field, Form, html, Outcome, pairs, plural } from './parts.js';
+
+const doubleClickMs = 1000;
 
 // Offers the subject that Kafka's serializers use by default, if it exists.
 function Encoding({ topic, part }) {
@@ -38,21 +41,34 @@ export function Produce({ topic }) {
   const [isTombstone, setTombstone] = useState(false);
   const sending = useWork();
   const importing = useWork();
-  const send = async (body, partitions) =>
-    `Stored ${plural((await post('messages', { topic, partitions }, body)).stored, 'record')}.`;
-  const produce = ({ key, value, partition, headers, ...form }) => sending.start(async () => send(JSON.stringify({
-    ...await encoded('key', key || null, form),
-    ...await encoded('value', isTombstone ? null : value, form),
-    partition: partition ? Number(partition) : null,
-    headers: pairs(headers).map(([name, text]) => ({ key: name, value: text })),
-  }), 'keep'));
-  const upload = ({ file, partitions }) => importing.start(async (signal, report) => {
+  const imports = useJobs(topic, 'import');
+  const last = useRef({});
+  const produce = ({ key, value, partition, headers, ...form }) => sending.start(async () => {
+    const line = JSON.stringify({
+      ...await encoded('key', key || null, form),
+      ...await encoded('value', isTombstone ? null : value, form),
+      partition: partition ? Number(partition) : null,
+      headers: pairs(headers).map(([name, text]) => ({ key: name, value: text })),
+    });
+    // The same record keeps its id in a double click, and until the node has answered.
+    const isRepeated = last.current.line === line && !(performance.now() - last.current.answeredAt > doubleClickMs);
+    const attempt = last.current = { line, job: isRepeated ? last.current.job : newId() };
+    const onAnswer = () => attempt.answeredAt = performance.now();
+    const { stored } = await post('messages', { topic, partitions: 'keep', job: attempt.job, form: true }, line).catch(error => {
+      error.status && onAnswer();
+      throw error.job?.refused.length ? new Error(error.job.refused[0].replace(/^line 1: /, '')) : error;
+    });
+    onAnswer();
+    return `Stored ${plural(stored, 'record')}.`;
+  });
+  const importId = useRef();
+  const upload = ({ file, partitions }, form) => importing.start(async signal => {
     const { importBytesMax } = await get('about', {}, signal);
     if (file.size > importBytesMax) {
       throw new Error(`the file has more than ${count(importBytesMax)} bytes. Use: testbed produce --json --topic ${topic} < FILE`);
     }
-    report('Importing. Keep this page open.');
-    return send(file, partitions);
+    await imports.start('messages', { topic, partitions, job: importId.current }, file);
+    form.elements.file.value = '';
   });
   return html`
     <${Form} work=${sending} onValues=${produce}>
@@ -67,10 +83,11 @@ export function Produce({ topic }) {
     <//>
     <${Outcome} of=${sending} />
     <h2>Import</h2>
-    <${Form} work=${importing} onValues=${upload}>
+    <${Form} work=${importing} onValues=${upload} onInput=${() => importId.current = newId()}>
       <${Field} label="JSON lines, as an export has them" name="file" type="file" required />
       <${Choice} label="Partitions" name="partitions" options=${{ key: 'by key', keep: 'as in the file' }} />
       <button>Import</button>
     <//>
-    <${Outcome} of=${importing} />`;
+    <${Outcome} of=${importing} />
+    <${Jobs} of=${imports} />`;
 }

@@ -1,5 +1,5 @@
 // The form that checks and registers a schema.
-import { useState } from './vendor.js';
+import { useRef, useState } from './vendor.js';
 import { registry, useWork } from './api.js';
 import { formatted } from './code.js';
 import { Choice, Field, Form, href, html, leave, Outcome, pairs, Problem, schemaTypes } from './parts.js';
@@ -16,7 +16,9 @@ function Draft({ from }) {
   const [schemaType, setType] = useState(from?.schemaType ?? 'AVRO');
   const [reasons, setReasons] = useState([]);
   const work = useWork();
-  const submit = ({ subject = from.subject, schema, references, registers }) => work.start(async () => {
+  const isChecking = useRef();
+  const submit = ({ subject = from.subject, schema, references, registers }) => work.start(async signal => {
+    isChecking.current = !registers;
     setReasons([]);
     const [path, body] = [`/subjects/${encodeURIComponent(subject)}`, { schema, schemaType, references: referencesOf(references) }];
     if (!registers) {
@@ -24,7 +26,7 @@ function Draft({ from }) {
       if (verdict.messages[0]?.startsWith('Invalid schema')) {
         throw new Error(verdict.messages[0]);
       }
-      setReasons(verdict.messages);
+      signal.aborted || setReasons(verdict.messages);
       return verdict.is_compatible ? 'The schema is compatible.' : 'The schema is not compatible.';
     }
     await registry('POST', `${path}/versions`, {}, body);
@@ -32,7 +34,7 @@ function Draft({ from }) {
     leave(href('subject', { name: subject, version }), `The schema is version ${version}, with the id ${id}.`);
   });
   return html`
-    <${Form} work=${work} onValues=${submit}>
+    <${Form} work=${work} onValues=${submit} onInput=${() => (isChecking.current && work.stop(), setReasons([]))}>
       ${!from && html`<${Field} label="Subject" name="subject" class="broad" placeholder="orders-value" required />`}
       <${Choice} label="Format" options=${schemaTypes} value=${schemaType} onInput=${event => setType(event.target.value)} />
       <${Field} label="Schema" name="schema" as="textarea" rows="10" spellcheck=${false} required wide

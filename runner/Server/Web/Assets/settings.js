@@ -1,6 +1,7 @@
 // The settings of a topic or a broker, with their documentation.
 import { useState } from './vendor.js';
 import { post, useData, useWork } from './api.js';
+import { Question } from './confirm.js';
 import { bytes, duration, Field, Form, html, Loaded, Outcome } from './parts.js';
 import { Table } from './table.js';
 
@@ -24,11 +25,17 @@ function Value({ setting, of, readOnly, reload }) {
   const [draft, setDraft] = useState();
   const isOpen = draft !== undefined;
   const work = useWork();
-  const save = ({ value, removes }) => work.start(async () => {
-    await post('settings', { ...of, name: setting.name }, removes ? '' : value);
-    reload();
-    return 'Saved.';
-  });
+  const [question, setQuestion] = useState();
+  const isOfAll = !of.topic && setting.source === 'DYNAMIC_DEFAULT_BROKER_CONFIG';
+  const isOwn = setting.source === (of.topic ? 'DYNAMIC_TOPIC_CONFIG' : 'DYNAMIC_BROKER_CONFIG');
+  const save = ({ value, removes }) => {
+    const target = { ...removes && isOfAll ? { broker: 'all' } : of, topicId: setting.topicId, name: setting.name };
+    const send = confirmed => post('settings', { ...target, confirmed }, removes ? '' : value).then(reload).then(() => 'Saved.');
+    // With this status the node asks for a confirmation, and says which records would go.
+    const ask = error => error.status !== 409 ? Promise.reject(error)
+      : setQuestion({ loss: error.message, onConfirm: () => send(true).then(text => work.start(async () => text)) });
+    work.start(() => send().catch(ask));
+  };
   return html`
     <code>${setting.isSensitive ? '(hidden)' : setting.value ?? '(none)'}</code>${' '}
     ${!readOnly && !setting.isReadOnly && html`
@@ -41,9 +48,14 @@ function Value({ setting, of, readOnly, reload }) {
           value=${draft} onInput=${event => setDraft(event.target.value)}
           name="value" required type=${setting.isSensitive ? 'password' : undefined} />
         <button class="main">Save</button>
-        <button name="removes" value="1" formnovalidate>Use default</button>
+        ${(isOwn || isOfAll) && html`<button name="removes" value="1" formnovalidate>Use default${isOfAll ? ' on all brokers' : ''}</button>`}
       <//>
-      <${Outcome} of=${work} />`}`;
+      <${Outcome} of=${work} />`}
+    ${question && html`
+      <${Question} action="Change and delete" question=${`Change ${setting.name}?`} typed=${of.topic ?? setting.name}
+        onConfirm=${question.onConfirm} onClose=${() => setQuestion()}>
+        <p>${question.loss}. They cannot be restored.</p>
+      <//>`}`;
 }
 
 export function Settings({ of, readOnly }) {

@@ -81,8 +81,13 @@ export function Topics({ readOnly, isCutOff }) {
     <//>`;
 }
 
-function Changes({ topic, partitionCount }) {
-  const change = (path, to, notice) => values => post(path, { topic, ...values }).then(result => leave(to, notice(result)));
+function Changes({ topic, partitions }) {
+  const [partitionCount, { topicId }] = [partitions.length, partitions[0]];
+  const ends = partitions.map(it => it.end);
+  const records = partitions.some(it => it.start == null || it.end == null) ? 'an unknown number of records'
+    : `up to ${plural(partitions.reduce((sum, it) => sum + (it.end - it.start), 0), 'record')}`;
+  const change = (path, to, notice, body) => values =>
+    post(path, { topic, topicId, ...values }, body).then(result => leave(to, notice(result)));
   const here = href('topic', { name: topic });
   return html`
     <div class="row">
@@ -92,14 +97,14 @@ function Changes({ topic, partitionCount }) {
         <${Field} label="New total" name="count" type="number" min=${partitionCount + 1} required />
       <//>
       <${Confirm} action="Delete records" question=${`Delete records of ${topic}?`} typed=${topic}
-        onConfirm=${change('delete-records', here, it => `Deleted records of ${plural(it.partitions, 'partition')}.`)}>
-        <p>The records cannot be restored. The topic and its settings stay.</p>
+        onConfirm=${change('delete-records', here, it => `Deleted records of ${plural(it.partitions, 'partition')}.`, JSON.stringify(ends))}>
+        <p>The topic has ${records}, which cannot be restored. Records that arrive from now on stay, and so do the settings.</p>
         <${Field} label="Only in partition" name="partition" type="number" min="0" max=${partitionCount - 1} placeholder="all" />
         <${Field} label="Only below offset" name="below" inputmode="numeric" pattern="[0-9]+" placeholder="all" />
       <//>
       <${Confirm} action="Delete topic" question=${`Delete topic ${topic}?`} typed=${topic}
         onConfirm=${change('delete-topic', href('topics'), () => `Deleted topic ${topic}.`)}>
-        <p>All its records, its settings and its committed offsets are deleted. They cannot be restored.</p>
+        <p>The topic has ${records}. They, its settings and its committed offsets are deleted. They cannot be restored.</p>
       <//>
     </div>`;
 }
@@ -109,7 +114,7 @@ const replica = it => html`
 
 const Partitions = ({ topic, readOnly }) => html`
   <${Loaded} from=${useData('partitions', { topic })}>${rows => html`
-    ${!readOnly && !internalTopics.includes(topic) && html`<${Changes} topic=${topic} partitionCount=${rows.length} />`}
+    ${!readOnly && !internalTopics.includes(topic) && html`<${Changes} topic=${topic} partitions=${rows} />`}
     <${Table} label="Partitions" rows=${rows} columns=${[
       ['Partition', it => it.index],
       ['Leader', it => it.leader ?? html`<${Verdict} problem="none" />`],

@@ -24,7 +24,8 @@ export function Transactions({ readOnly }) {
           measure('Producer id', it => it.producerId, String),
           measure('Coordinator', it => it.coordinator, String),
           !readOnly && ['Action', it => it.state === 'Ongoing' && html`
-            <${Confirm} action="Abort" question=${`Abort the transaction of ${it.id}?`} onConfirm=${() => post('abort', { id: it.id }).then(list.reload)}>
+            <${Confirm} action="Abort" question=${`Abort the transaction of ${it.id}?`}
+              onConfirm=${() => post('abort', { id: it.id, transaction: it.transaction }).then(list.reload)}>
               <p>Its records are never committed. The producer is fenced, and must be started again.</p>
             <//>`, 'number'],
         ]} />`}

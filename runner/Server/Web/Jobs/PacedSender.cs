@@ -6,7 +6,6 @@ using Testbed.Foundation;
 using Testbed.Operations;
 using Testbed.Operations.Records;
 using Testbed.Operations.Sessions;
-using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Server.Web;
@@ -15,7 +14,7 @@ namespace Testbed.Server.Web;
 /// Produces the records of an import or a copy in bounded portions, at the pace of the user's quota. Time in
 /// which a broker throttles the user does not count towards the timeout.
 /// </summary>
-internal sealed class PacedSender(WebCall call, ClientSession session, TopicDescription topic, string unit)
+internal sealed class PacedSender(WebCall call, ClientSession session, TopicDescription topic, RecordJob job)
     : IProduceListener
 {
     private const int PortionRecords = 5_000;
@@ -28,16 +27,14 @@ internal sealed class PacedSender(WebCall call, ClientSession session, TopicDesc
         DeliveryTimeoutMs = int.MaxValue,
     };
 
-    private readonly List<(long Number, ProducerRecord Record)> _portion = [];
-    private readonly ProduceTally _tally = new(unit);
+    private readonly List<(int? Partition, long Number, ProducerRecord Record)> _portion = [];
     private Producer? _producer;
     private long _portionBytes;
-    private ErrorCode? _firstError;
 
     /// <summary>Returns false if the caller must call <see cref="Flush"/> before it adds more.</summary>
-    public bool Add(long number, in ProducerRecord record)
+    public bool Add(int? partition, long number, in ProducerRecord record)
     {
-        _portion.Add((number, record));
+        _portion.Add((partition, number, record));
         _portionBytes += record.SizeBytes + (64L * record.Headers.Length);
         return _portion.Count < PortionRecords && _portionBytes < WebLimits.PageBytes;
     }
@@ -58,22 +55,13 @@ internal sealed class PacedSender(WebCall call, ClientSession session, TopicDesc
         _portionBytes = 0;
     }
 
-    /// <summary>Returns the number of stored records. Throws if a record was rejected.</summary>
-    public async Task<long> Finish()
-    {
-        await Flush();
-        return _firstError is not { } error ? _tally.StoredCount : throw new CommandException(
-            $"{_tally.StoredCount} records were stored and {_tally.FailedCount} were not; "
-                + $"{_tally.Failures[0]}")
-        {
-            Error = error,
-        };
-    }
-
     public void OnProduced(long token, in ProduceResult result)
     {
-        _tally.OnProduced(token, result);
-        _firstError ??= result.IsStored ? null : result.Error;
+        // The end of the session fails the records on their way, although a broker may still store them.
+        if (result.Status != ProduceStatus.Closed && !call.Cancel.IsCancellationRequested)
+        {
+            job.OnResult(_portion[(int)token].Partition, _portion[(int)token].Number, result);
+        }
     }
 
     /// <summary>
@@ -94,7 +82,11 @@ internal sealed class PacedSender(WebCall call, ClientSession session, TopicDesc
     private async EngineTask<bool> Send(ClusterClient cluster)
     {
         var (producer, shard) = (_producer!, cluster.Shard);
-        _portion.ForEach(it => producer.Send(it.Record, this, it.Number));
+        job.OnSent(_portion.Count);
+        foreach (var (index, (_, _, record)) in _portion.Index())
+        {
+            producer.Send(record, this, index);
+        }
         var (activeAt, left) = (shard.Now, producer.UnsettledCount);
         while (!await producer.Flush(shard.Now.PlusMs(CheckMs)))
         {
@@ -107,9 +99,14 @@ internal sealed class PacedSender(WebCall call, ClientSession session, TopicDesc
             else if (shard.Now.MsSince(activeAt) > ProduceLimits.DeliveryTimeoutMs)
             {
                 throw new CommandException(
-                    $"{_tally.StoredCount} records were stored, {left} may be stored, and the rest is not, "
-                        + $"because '{topic.Name}' accepts no records; check its leaders and its ISR");
+                    $"'{topic.Name}' accepts no records; check its leaders and its ISR");
             }
+        }
+
+        // A result may reach its listener a moment after the flush has ended.
+        while (producer.UnsettledCount > 0)
+        {
+            await shard.Delay(1);
         }
         return true;
     }
