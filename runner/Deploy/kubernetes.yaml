@@ -1,27 +1,4 @@
 ---
-# Source: testbed/templates/network.yaml
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  name: testbed
-spec:
-  podSelector:
-    matchExpressions: [{"key":"app","operator":"In","values":["testbed"]}]
-  policyTypes: [Ingress]
-  ingress:
-    - from:
-        - podSelector:
-            matchExpressions: [{"key":"app","operator":"In","values":["testbed"]}]
-    - ports:
-        # All ports but 9093. The nodes' ports stand alone, because some network plugins ignore endPort.
-        - {protocol: TCP, port: 9092}
-        - {protocol: TCP, port: 9094}
-        - {protocol: TCP, port: 11092}
-        - {protocol: TCP, port: 1, endPort: 9091}
-        - {protocol: TCP, port: 9095, endPort: 65535}
-        - {protocol: UDP}
-
----
 # Source: testbed/templates/nodes.yaml
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -63,7 +40,7 @@ kind: StatefulSet
 metadata:
   name: testbed
   annotations:
-    testbed/pod-checksum: "b32588596b835761"
+    testbed/pod-checksum: "9f8a041c57c6c3d0"
 spec:
   serviceName: testbed-nodes
   replicas: 3
@@ -90,12 +67,10 @@ spec:
           type: RuntimeDefault
       affinity:
         podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: {app: testbed}
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app: testbed}
       containers:
         - name: testbed
           image: registry.example/testbed:1.0.0
@@ -143,7 +118,7 @@ spec:
                   - sh
                   - -c
                   - >-
-                    testbed maintain may-stop "$KAFKA_NODE_ID" --wait 60 --bootstrap-server testbed:9092
+                    testbed maintain may-stop "$KAFKA_NODE_ID" --reserve --wait 60 --bootstrap-server testbed:9092
           readinessProbe:
             httpGet: {path: /health/ready, port: http, scheme: HTTP}
             periodSeconds: 5

@@ -44,7 +44,7 @@ externalAccess:
   port: 0                   # with LoadBalancer: the public port, if it is not 9094
   nodePorts: []             # with NodePort: the port of each broker
   annotations: {}           # {host} stands for the broker's public host
-  externalTrafficPolicy: "" # Local lets brokers see the clients' addresses, for ACLs and limits
+  externalTrafficPolicy: "" # by default Local; with Cluster, ACLs and limits see the machines' addresses
   loadBalancerClass: ""
   loadBalancerSourceRanges: []
   allowAnonymous: false     # allows this access without SASL or client certificates
@@ -62,9 +62,9 @@ rollout:
   stopWaitSeconds: 60      # how long a deleted pod keeps running while the cluster needs it; 0 to 90
 
 networkPolicy:
-  create: true             # only the release's own pods reach the controllers' port
-  controllerClients: []    # who else reaches that port, as in the `from` of a NetworkPolicy
-  clients: []              # who reaches the other ports; by default everyone
+  create: true             # without clients, only if another policy isolates the pods
+  clients: []              # who reaches the brokers and the console, as in the `from` of a NetworkPolicy
+  controllerClients: []    # who reaches the controllers' port, besides the nodes
 
 metrics:
   podMonitor: false
@@ -82,7 +82,8 @@ podSecurityContext:
   fsGroup: 1654
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
-affinity: {}    # by default, pods prefer different machines
+podAntiAffinityPreset: ""    # by default hard, which gives each pod its own machine; soft only prefers that
+affinity: {}
 nodeSelector: {}
 tolerations: []
 topologySpreadConstraints: []

@@ -14,12 +14,19 @@ spec:
   enableServiceLinks: false    # a service named kafka would add KAFKA_ variables
   terminationGracePeriodSeconds: 120
   securityContext: {{- toYaml .podSecurityContext | nindent 4 }}
-  {{- range $name, $value := pick . "affinity" "nodeSelector" "tolerations" "topologySpreadConstraints"
+  {{- range $name, $value := pick . "nodeSelector" "tolerations" "topologySpreadConstraints"
       "priorityClassName" "serviceAccountName" }}
   {{- if $value }}{{ dict $name $value | toYaml | nindent 2 }}{{ end }}
   {{- end }}
-  {{- if not .affinity }}
   affinity:
+    {{- with .affinity }}{{ toYaml . | nindent 4 }}{{ end }}
+    {{- if include "testbed.needsOwnMachines" $ }}
+    podAntiAffinity:
+      requiredDuringSchedulingIgnoredDuringExecution:
+        - topologyKey: kubernetes.io/hostname
+          labelSelector:
+            matchLabels: {app: {{ $set }}}
+    {{- else if not (hasKey (.affinity | default dict) "podAntiAffinity") }}
     podAntiAffinity:
       preferredDuringSchedulingIgnoredDuringExecution:
         - weight: 100
@@ -27,7 +34,7 @@ spec:
             topologyKey: kubernetes.io/hostname
             labelSelector:
               matchLabels: {app: {{ $set }}}
-  {{- end }}
+    {{- end }}
   {{- if and .rack.enabled (not .rack.names) (not .topologySpreadConstraints) }}
   topologySpreadConstraints:
     - topologyKey: topology.kubernetes.io/zone
@@ -64,7 +71,7 @@ spec:
               - sh
               - -c
               - >-
-                testbed maintain may-stop "$KAFKA_NODE_ID" --wait {{ . }}
+                testbed maintain may-stop "$KAFKA_NODE_ID" --reserve --wait {{ . }}
                 {{- if not $hasProfile }} --bootstrap-server {{ include "testbed.name" $ }}:9092{{ end }}
       {{- end }}
       readinessProbe:

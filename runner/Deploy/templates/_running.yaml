@@ -15,6 +15,23 @@
   {{- end }}
 {{- end }}
 
+{{/* Not empty if a network policy of somebody else restricts who reaches the brokers' pods. */}}
+{{- define "testbed.isIsolated" }}
+  {{- $name := include "testbed.name" . }}
+  {{- $labels := merge (dict "app" $name) .Values.podLabels }}
+  {{- range (lookup "networking.k8s.io/v1" "NetworkPolicy" .Release.Namespace "").items }}
+    {{- $selects := and (ne .metadata.name $name) (has "Ingress" .spec.policyTypes) }}
+    {{- range $key, $value := .spec.podSelector.matchLabels }}
+      {{- $selects = and $selects (eq (get $labels $key) $value) }}
+    {{- end }}
+    {{- range .spec.podSelector.matchExpressions }}
+      {{- $matches := and (hasKey $labels .key) (or (not .values) (has (get $labels .key) .values)) }}
+      {{- $selects = and $selects (eq $matches (has .operator (list "In" "Exists"))) }}
+    {{- end }}
+    {{- if $selects }}true{{ end }}
+  {{- end }}
+{{- end }}
+
 {{/* The names of the pods that are not ready, among the first `count` of the `running` set. */}}
 {{- define "testbed.unreadyPods" }}
   {{- $names := list }}
@@ -38,6 +55,7 @@
   {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .set }}
     {{- $context := set (omit $ "running") "running" . }}
     {{- include "testbed.checkVolumes" $context }}
+    {{- if include "testbed.needsOwnMachines" $ }}{{ include "testbed.checkMachines" $context }}{{ end }}
     {{- if not (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) }}
       {{- include "testbed.checkTakeover" $context }}
     {{- end }}
@@ -60,6 +78,21 @@
   {{- if ne $class (.class | default "") }}
     {{- fail (printf "the class of the volumes of %s cannot change; set %s.persistence.storageClass=%q"
         .set $part $class) }}
+  {{- end }}
+{{- end }}
+
+{{/* A replaced pod could not return to the machine that has its volume. */}}
+{{- define "testbed.checkMachines" }}
+  {{- $pods := dict }}
+  {{- range $index := until (int .running.spec.replicas) }}
+    {{- $name := printf "%s-%d" $.set $index }}
+    {{- with lookup "v1" "Pod" $.Release.Namespace $name | dig "spec" "nodeName" "" }}
+      {{- if hasKey $pods . }}
+        {{- fail (printf "%s and %s run on the machine %s, whose loss would stop both; %s" (get $pods .) $name .
+            "move one, or set podAntiAffinityPreset=soft") }}
+      {{- end }}
+      {{- $_ := set $pods . $name }}
+    {{- end }}
   {{- end }}
 {{- end }}
 

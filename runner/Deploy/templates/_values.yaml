@@ -44,3 +44,9 @@
     {{- include "testbed.wantsPolicy" . }}
   {{- end }}
 {{- end }}
+
+{{/* Not empty if no two pods of a set may share a machine. */}}
+{{- define "testbed.needsOwnMachines" }}
+  {{- $hasOwnRule := hasKey (.Values.affinity | default dict) "podAntiAffinity" }}
+  {{- if not (or $hasOwnRule (eq (toString .Values.podAntiAffinityPreset) "soft")) }}true{{ end }}
+{{- end }}

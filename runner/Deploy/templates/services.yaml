@@ -25,8 +25,8 @@ spec:
   type: {{ $outside.type }}
   publishNotReadyAddresses: true    # a broker can lead a partition before it is ready
   selector: {statefulset.kubernetes.io/pod-name: {{ $name }}-{{ $index }}}
-  {{- range $key, $value := pick $outside "externalTrafficPolicy" "loadBalancerClass"
-      "loadBalancerSourceRanges" }}
+  externalTrafficPolicy: {{ $outside.externalTrafficPolicy | default "Local" }}
+  {{- range $key, $value := pick $outside "loadBalancerClass" "loadBalancerSourceRanges" }}
   {{- if $value }}
   {{ $key }}: {{ toJson $value }}
   {{- end }}

@@ -34,6 +34,12 @@
     {{- fail (printf "networkPolicy.%s has no effect without networkPolicy.create" .) }}
   {{- end }}
 {{- end }}
+{{- if and (.networkPolicy).controllerClients (not (.networkPolicy).clients) }}
+  {{- fail "a policy for networkPolicy.controllerClients would lock out all others; set networkPolicy.clients" }}
+{{- end }}
+{{- if and .podAntiAffinityPreset (hasKey (.affinity | default dict) "podAntiAffinity") }}
+  {{- fail "podAntiAffinityPreset has no effect with affinity.podAntiAffinity" }}
+{{- end }}
 {{- if and .rack.names (ne (len .rack.names) $count) }}
   {{- fail "rack.names needs one name for each broker" }}
 {{- end }}

@@ -2,6 +2,7 @@ using System.IO;
 using System.Linq;
 using System.Text.Json.Nodes;
 using System.Threading.Tasks;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Interop;
@@ -70,21 +71,48 @@ public sealed class ChartInstallTests(ControlPlane plane) : IClassFixture<Contro
     public async Task Only_the_nodes_reach_the_port_of_the_controllers()
     {
         var shop = await plane.NewNamespace();
-        (await shop.Install("--set=controller.controllerOnly=true")).Succeeded();
+        (await shop.Install(
+            "--set=controller.controllerOnly=true,networkPolicy.clients[0].ipBlock.cidr=::/0")).Succeeded();
 
         var policy = JsonNode.Parse((await shop.Kubectl("get", "networkpolicy/testbed", "-o=json")).Text)!;
 
         var rules = policy["spec"]!["ingress"]!.AsArray();
-        var own = Assert.Single(rules, static rule => rule!["from"] is not null)!;
+        var own = Assert.Single(rules, static rule => rule!["ports"] is null)!;
         var nodes = policy["spec"]!["podSelector"]!;
         Assert.Equal($$"""[{"podSelector":{{nodes.ToJsonString()}}}]""", own["from"]!.ToJsonString());
         Assert.Contains("""["testbed","testbed-controller"]""", nodes.ToJsonString());
-        Assert.Null(own["ports"]);
-        var open = Assert.Single(rules, static rule => rule!["from"] is null)!["ports"]!.AsArray()
+        Assert.All(rules, static rule => Assert.NotNull(rule!["from"]));
+        var open = Assert.Single(rules, static rule => rule!["ports"] is not null)!["ports"]!.AsArray()
             .Where(static range => $"{range!["protocol"]}" == "TCP")
             .Select(static range => (First: (int)range!["port"]!, Last: (int?)range["endPort"]))
             .SelectMany(static it => Enumerable.Range(it.First, (it.Last ?? it.First) - it.First + 1));
         Assert.Equal([9093], Enumerable.Range(1, ushort.MaxValue).Except(open));
+    }
+
+    [TheoryWith(Need.Long | Tools)]
+    [InlineData("{}", true)]
+    [InlineData("{matchLabels: {app: testbed}}", true)]
+    [InlineData("{matchExpressions: [{key: app, operator: NotIn, values: [shop]}]}", true)]
+    [InlineData("{matchExpressions: [{key: app, operator: DoesNotExist}]}", false)]
+    [InlineData("{matchLabels: {app: shop}}", false)]
+    public async Task The_chart_neither_opens_nor_closes_pods_for_clients(string selector, bool isIsolated)
+    {
+        using var folder = new TemporaryFolder();
+        await File.WriteAllTextAsync(folder.PathOf("deny.yaml"), $$"""
+            apiVersion: networking.k8s.io/v1
+            kind: NetworkPolicy
+            metadata: {name: deny}
+            spec: {policyTypes: [Ingress], podSelector: {{selector}} }
+            """);
+        var shop = await plane.NewNamespace();
+        await shop.Kubectl("apply", "-f", folder.PathOf("deny.yaml"));
+
+        (await shop.Install()).Succeeded();
+
+        var rules = await shop.Kubectl("get", "networkpolicy", "-o=jsonpath={.items[*].spec.ingress}");
+        const string OnlyNodes = """[{"from":[{"podSelector":{"matchExpressions":"""
+            + """[{"key":"app","operator":"In","values":["testbed"]}]}}]}]""";
+        Assert.Equal(isIsolated ? OnlyNodes : "", rules.Text.Trim());
     }
 
     [FactWith(Need.Long | Tools)]

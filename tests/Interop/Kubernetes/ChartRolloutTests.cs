@@ -151,7 +151,7 @@ public sealed class ChartRolloutTests(ControlPlane plane) : IClassFixture<Contro
 
         await RollsToTheEnd(shop, "1.0.0");
         await shop.BecomesProtected("testbed-2");
-        Assert.Single(await shop.Identities("networkpolicy"));
+        Assert.Empty(await shop.Identities("networkpolicy"));    // it had admitted everyone
         Assert.Equal(volumes, await shop.Identities("pvc"));
     }
 

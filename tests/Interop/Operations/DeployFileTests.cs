@@ -14,7 +14,7 @@ public sealed class DeployFileTests
 
     [FactWith(Need.KafkaJs)]
     public async Task The_manifests_fit_the_schema_of_Kubernetes() => Assert.Equal(
-        ["NetworkPolicy", "PodDisruptionBudget", "Service", "Service", "StatefulSet"],
+        ["PodDisruptionBudget", "Service", "Service", "StatefulSet"],
         (await ClientProgram.Run(
             Clients.NodeCommand("manifests.mjs", Path.Combine(Folder, "kubernetes.yaml"))))
             .Succeeded().Lines);

@@ -11,6 +11,7 @@ namespace Testbed.Tests.Interop;
 /// <summary>Renders the Helm chart, and runs its pods as processes, without an API server.</summary>
 public sealed class HelmChartTests
 {
+    private const string Controllers = "networkPolicy.controllerClients[0].ipBlock.cidr=::1/128";
     private const string Open = "externalAccess.allowAnonymous=true,externalAccess.type=";
 
     private static readonly string Manifest = Path.Combine(DeployFileTests.Folder, "kubernetes.yaml");
@@ -75,6 +76,8 @@ public sealed class HelmChartTests
     [InlineData("tls.existingSecret=a,tls.ca.existingSecret=b,tls.ca.existingConfigMap=c", "set either")]
     [InlineData("networkPolicy.create=false,networkPolicy.clients[0].ipBlock.cidr=::1/128", "no effect")]
     [InlineData("networkPolicy.clients[0].app=shop", "app")]
+    [InlineData(Controllers, "set networkPolicy.clients")]
+    [InlineData("podAntiAffinityPreset=soft,affinity.podAntiAffinity.a=b", "no effect")]
     public async Task A_wrong_value_is_refused(string values, string words, string flag = "--set")
     {
         var run = await Render(flag, values);
@@ -100,7 +103,10 @@ public sealed class HelmChartTests
     [InlineData(@"config.cluster\.id=Abc", "KAFKA_CLUSTER_ID\n              value: \"Abc\"")]
     [InlineData("tls.existingSecret=a,tls.ca.entry=tls.crt", "truststore.location=/etc/testbed/tls/tls.crt")]
     [InlineData("tls.existingSecret=a,tls.ca.existingSecret=b", "secret: {secretName: \"b\"}")]
-    [InlineData("networkPolicy.controllerClients[0].ipBlock.cidr=::1/128", "port: 9093}]\n      from:\n")]
+    [InlineData(Controllers + ",networkPolicy.clients[0].ipBlock.cidr=::/0", "port: 9093}]\n      from:\n")]
+    [InlineData("affinity.nodeAffinity.a=b", "a: b\n        podAntiAffinity:\n          requiredDuring")]
+    [InlineData("podAntiAffinityPreset=soft", "podAntiAffinity:\n          preferredDuring")]
+    [InlineData(Open + "NodePort,externalAccess.nodePorts={1,2,3}", "externalTrafficPolicy: Local")]
     public async Task A_value_reaches_the_objects(string values, string text, string flag = "--set") =>
         Assert.Contains(text, (await Render(flag, values)).Succeeded().Text);
 

@@ -160,6 +160,11 @@ tb configs --alter --broker 2 --add-config leader.replication.throttled.rate=7
 add_node 1    # has nothing to move
 ls -d data1/t-*
 [[ $(tb maintain may-stop 1) == 'node 1 may stop'* ]]
+# Of two that ask at once, one waits until the other has had its time to stop.
+for id in 2 3; do (tb maintain may-stop $id --reserve --wait 60 >/dev/null && date +%s >"yes$id") & askers+=($!); done
+for asker in "${askers[@]}"; do wait "$asker"; done
+gap=$(($(cat yes2) - $(cat yes3)))
+((${gap#-} >= 15))
 [[ $(tb maintain remove 1 --stop false --dry-run --json) == *'"ok":true'*'"unregister broker 1"'* && -e 1.pid ]]
 remove_node 1
 [[ $(tb health) == 'healthy: 3 of 3'* && ! -e 1.pid ]]

@@ -25,6 +25,10 @@ internal sealed class MayStopCommand(ClientFlags client, Output output)
     private readonly Argument<int> _node = new("id") { Description = "The node's id." };
     private readonly Option<bool> _json = new("--json") { Description = "Prints JSON." };
 
+    private readonly Option<bool> _reserve = new("--reserve")
+    {
+        Description = "After a yes, gives the node 20 s to stop before another node can get one.",
+    };
     private readonly Option<int?> _wait = new("--wait")
     {
         Description = "Waits up to this time until the node may stop, but not for a cluster that is down.",
@@ -39,22 +43,10 @@ internal sealed class MayStopCommand(ClientFlags client, Output output)
             "may-stop",
             "Checks that a node may stop now, and that it will come back. Otherwise exits with 1.")
         {
-            flags._node, flags._wait, flags._json,
+            flags._node, flags._wait, flags._reserve, flags._json,
         };
         command.SetAction(flags.Run);
         return command;
-    }
-
-    private static async EngineTask<StopVerdict> Ask(ClusterQueries queries, int node)
-    {
-        var rival = await new ClaimStore(queries).FindLiving();
-        var verdict = await new StopCheck(queries, node).Run();
-        if (rival is not null)
-        {
-            var words = $"the procedure {rival.Procedure} works on node {rival.Node}";
-            verdict.Obstacles.Add(new("procedure-running", words, "Wait until it has ended"));
-        }
-        return verdict;
     }
 
     private async Task<int> Run(ParseResult parsed, CancellationToken cancel)
@@ -63,12 +55,12 @@ internal sealed class MayStopCommand(ClientFlags client, Output output)
         await using var session = new ClientSession(client.Target(parsed));
         var (progress, since) = (new ProgressLine(output), Stopwatch.StartNew());
         progress.Show(() => $"checking whether node {node} may stop");
-        var verdict = await session.Maintain(queries => Ask(queries, node), cancel);
+        var verdict = await session.Maintain(Ask, cancel);
         while (verdict.Obstacles is [var first, ..] && since.Elapsed.TotalSeconds < parsed.GetValue(_wait))
         {
             progress.Show(() => $"waiting: {first.Words}");
             await Task.Delay(PollPause, cancel);
-            verdict = await session.Maintain(queries => Ask(queries, node), cancel);
+            verdict = await session.Maintain(Ask, cancel);
         }
         progress.Clear();
         var mayStop = verdict.Obstacles.Count == 0;
@@ -91,5 +83,9 @@ internal sealed class MayStopCommand(ClientFlags client, Output output)
         }
         output.Flush();
         return mayStop ? ExitCode.Ok : ExitCode.Failed;
+
+        EngineTask<StopVerdict> Ask(ClusterQueries queries) => parsed.GetValue(_reserve)
+            ? new StopPermission(queries, node).Reserve()
+            : new StopPermission(queries, node).Ask();
     }
 }
