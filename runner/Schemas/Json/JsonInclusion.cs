@@ -29,7 +29,13 @@ internal sealed class JsonInclusion
         Subschema? reader, Subschema? writer, SchemaValueType types = Subschema.AllTypes) =>
         reader is null || _equality.AreEqual(reader, writer ?? _anything)
             ? []
-            : Collect(Conditions(reader).Select(it => Prove(it, writer ?? _anything, types)));
+            : Collect(Conditions(reader).Select(it => ProveExclusive(it, writer ?? _anything, types)));
+
+    private string[] ProveExclusive(Condition wanted, Subschema writer, SchemaValueType types) =>
+        Prove(wanted, writer, types) is var reasons
+            && (reasons is not [] || wanted.Branches != wanted.Schema.OneOf)
+            ? reasons
+            : [.. new BranchOverlaps(_equality, _budget).Reasons(wanted.Schema, writer, types).Take(1)];
 
     private string[] Prove(Condition wanted, Subschema writer, SchemaValueType types)
     {
@@ -162,21 +168,13 @@ internal sealed class JsonInclusion
         return types;
     }
 
-    private List<Condition> Conditions(Subschema schema)
-    {
-        var parts = new List<Subschema> { schema };
-        var seen = new HashSet<Subschema>();
-        var conditions = new List<Condition>();
-        for (var i = 0; i < parts.Count; i++)
-        {
-            var part = parts[i];
-            _budget.Spend(1 + part.AllOf.Length);
-            parts.AddRange(part.AllOf.Where(seen.Add));
-            conditions.AddRange(new[] { null, part.AnyOf, part.OneOf }.Where(static it => it is not [])
-                .Select(branches => new Condition(part, branches)));
-        }
-        return conditions;
-    }
+    private List<Condition> Conditions(Subschema schema) =>
+    [
+        .. from part in schema.Parts(_budget)
+           from branches in new[] { null, part.AnyOf, part.OneOf }
+           where branches is not []
+           select new Condition(part, branches),
+    ];
 
     private static string[] Collect(IEnumerable<string[]> all) =>
         [.. all.SelectMany(static it => it).Distinct().Take(FormatLimits.ReasonsMax)];

@@ -103,6 +103,18 @@ internal sealed class Subschema(string place)
         Subschema[] Many(string role, Subschema[] all) => Array.ConvertAll(all, it => replace(role, it));
     }
 
+    /// <summary>Returns this schema, and those of its allOf and $ref.</summary>
+    public List<Subschema> Parts(WorkBudget budget)
+    {
+        var (parts, seen) = (new List<Subschema> { this }, new HashSet<Subschema>());
+        for (var i = 0; i < parts.Count; i++)
+        {
+            budget.Spend(1 + parts[i].AllOf.Length);
+            parts.AddRange(parts[i].AllOf.Where(seen.Add));
+        }
+        return parts;
+    }
+
     /// <summary>Returns the schemas that properties and patternProperties have for a name.</summary>
     public List<Subschema> Declared(string name, WorkBudget budget) =>
     [

@@ -49,11 +49,11 @@ internal sealed class ParsedProtobuf : IRecordSchema
         }
     }
 
-    public string LookupKey(bool normalizes)
-    {
-        var files = WithLinkedOptions();
-        return Print(new(files.Root, files.Names, normalizes) { IsLookupKey = true });
-    }
+    public string LookupKey(bool normalizes) =>
+        Key(normalizes, countsMapEntries: _isDescriptor || !normalizes);
+
+    /// <summary>Consumers count the messages of the stored text, however the producer has found it.</summary>
+    public string StoredKey(bool normalizes) => Key(normalizes, countsMapEntries: true);
 
     public string? Formatted(string format) =>
         format == "serialized" ? WithLinkedOptions().Root.ToByteString().ToBase64() : null;
@@ -129,6 +129,14 @@ internal sealed class ParsedProtobuf : IRecordSchema
             found = declared is [var only] ? only : declared.ElementAtOrDefault((int)index);
         }
         return found ?? throw new SchemaCodecException($"the schema has no message with the index {index}");
+    }
+
+    private string Key(bool normalizes, bool countsMapEntries)
+    {
+        var files = WithLinkedOptions();
+        return Print(
+            new(files.Root, files.Names, normalizes) { IsLookupKey =
+                true, CountsMapEntries = countsMapEntries });
     }
 
     /// <summary>Links a copy, because the stored text keeps custom options as they were written.</summary>

@@ -80,6 +80,18 @@ public sealed class JsonSchemaTests
         Assert.Equal("field prices[1]: expected minimum 0, found -1", schema.Refusal("{'prices':[1,-1]}"));
     }
 
+    [Theory]
+    [InlineData("'required':['a']", "'required':['b']", "undecided")]
+    [InlineData("'required':['a'],'properties':{'a':{'const':1}}", "'properties':{'a':{'enum':[2,3]}}", "")]
+    [InlineData("'properties':{'a':{'const':1}}", "'properties':{'a':{'const':2}}", "undecided")]
+    [InlineData("'additionalProperties':false", "'required':['b']", "")]
+    public void A_new_branch_of_oneOf_must_not_fit_the_old_values(string old, string added, string reason)
+    {
+        var writer = $"'oneOf':[{Text},{{'type':'object',{old}}}";
+
+        Schema($"{writer},{{'type':'object',{added}}}]").AssertReads(Schema($"{writer}]"), reason);
+    }
+
     [Fact]
     public void An_overlapping_anyOf_may_stay_within_one_branch_of_oneOf()
     {

@@ -81,7 +81,8 @@ public sealed class SchemaLookupTests
         Assert.Equal(isFound, KeyOf(text) == KeyOf(sent));
         Assert.Equal("{'cents':5}", (isFound ? text : sent).Decode(paid));
         Assert.Equal("{'cents':5}", new SampleSchema("PROTOBUF", sent.Parsed.Normalized).Decode(paid));
-        Assert.Equal(text.Parsed.LookupKey(normalizes: true), sent.Parsed.LookupKey(normalizes: true));
+        Assert.Equal(
+            isFound, text.Parsed.StoredKey(normalizes: true) == sent.Parsed.LookupKey(normalizes: true));
     }
 
     private static string KeyOf(SampleSchema schema) => schema.Parsed.LookupKey(normalizes: false);
