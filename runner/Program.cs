@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Net;
 using Testbed.Runner.Commands;
 using Testbed.Runner.Commands.Executable;
 using Testbed.Runner.Commands.Nodes;
@@ -24,7 +25,12 @@ internal static class Program
         ImageScripts.BecomeShell(args);
         var script = KafkaNames.OfThisProcess();
         args = script is null ? args : KafkaNames.Expand(script, args);
+        args = TestClusterFlags.WithThoseOfFixture(args);
         BundledAssemblies.LoadSoon(isNode: args is ["start" or TestClusterCommand.Name, ..]);
+        if (args is ["start" or "format" or "cluster" or "relocate" or "restore" or "store", ..])
+        {
+            PrivateFiles.CloseNewFiles();
+        }
         using var output = Output.Standard();
         output.IsKafkaScript = script is not null;
         return await CommandLine.Run(args, output);

@@ -52,11 +52,12 @@ public sealed class AclsTests : IAsyncLifetime
     [InlineData("app.example", true)]
     [InlineData("10.0.0.7", false)]
     [InlineData("*", false)]
-    public async Task A_grant_that_no_client_can_use_gets_a_warning(string host, bool warns)
+    public async Task A_grant_that_no_client_can_use_is_refused(string host, bool isRefused)
     {
         var added = await Run($"acls --add --allow-principal User:a --allow-host {host} --topic t");
 
-        Assert.Equal((ExitCode.Ok, warns), (added.ExitCode, added.Error.Contains("matches no client")));
+        Assert.Equal(isRefused, added.ExitCode != ExitCode.Ok);
+        Assert.Equal(isRefused, added.Error.Contains("no client has the address"));
     }
 
     [Fact]

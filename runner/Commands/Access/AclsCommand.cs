@@ -7,10 +7,8 @@ using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
-using Testbed.Node.Authorization;
 using Testbed.Operations;
 using Testbed.Operations.Sessions;
-using Testbed.Runner.Commands.Flags;
 using Testbed.Runner.Commands.Terminal;
 
 namespace Testbed.Runner.Commands.Access;
@@ -38,10 +36,6 @@ internal sealed class AclsCommand(AclFlags flags, Output output, ParseResult par
         if (parsed.GetValue(flags.Add))
         {
             Print("Adding", await session.Change(admin => admin.Acls.Create(acls, TimeoutMs), cancel));
-            foreach (var host in acls.Where(AclIndex.MatchesNoHost).Select(static it => it.Host).Distinct())
-            {
-                parsed.Warn($"the host '{host}' matches no client; give an IP address, a range or *");
-            }
         }
         else if (parsed.GetValue(flags.Remove))
         {

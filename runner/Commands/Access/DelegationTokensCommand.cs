@@ -26,6 +26,9 @@ internal sealed class DelegationTokensCommand(Output output)
     private readonly Option<bool> _expire = new("--expire") { Description = "Ends a token's validity." };
     private readonly Option<bool> _describe = new("--describe") { Description = "Lists tokens." };
     private readonly Option<bool> _json = new("--json") { Description = "Prints JSON, without the HMAC." };
+    private readonly Option<bool> _showsHmac =
+        new("--show-hmac") { Description = "With --describe, the table has the tokens' secret HMACs." };
+
     private readonly Option<string?> _hmac = new("--hmac") { Description = "The token's HMAC, in base64." };
     private readonly Option<string[]> _owners = Principals("--owner-principal", "The token's owner.");
     private readonly Option<string[]> _renewers = Principals("--renewer-principal", "Who else may renew it.");
@@ -54,7 +57,7 @@ internal sealed class DelegationTokensCommand(Output output)
         var command = new Command("delegation-tokens", "Creates, renews, expires and lists tokens.")
         {
             _create, _renew, _expire, _describe, _hmac, _owners, _renewers, _lifetime, _renewal, _expiry,
-            _json,
+            _json, _showsHmac,
         };
         _client.AddTo(command);
         command.Validators.Add(Validate);
@@ -69,6 +72,8 @@ internal sealed class DelegationTokensCommand(Output output)
             FlagRules.Require(result, _hmac, _renew, _expire);
             FlagRules.Allow(result, _hmac, _renew, _expire);
             FlagRules.Allow(result, _owners, _create, _describe);
+            FlagRules.Allow(result, _showsHmac, _describe);
+            FlagRules.Exclude(result, _showsHmac, _json);
             FlagRules.Allow(result, _renewers, _create);
             FlagRules.Allow(result, _lifetime, _create);
             FlagRules.Allow(result, _renewal, _renew);
@@ -106,7 +111,8 @@ internal sealed class DelegationTokensCommand(Output output)
         var (hmac, isRenewal) = (parsed.GetValue(_hmac)!, parsed.GetValue(_renew));
         if (!Base64.IsValid(hmac))
         {
-            throw new CommandException("--hmac is not base64; copy it from --describe", ExitCode.Usage);
+            throw new CommandException("--hmac is not base64; copy it from --describe --show-hmac",
+                ExitCode.Usage);
         }
         var expiry = await session.Change(
             admin => isRenewal
@@ -139,13 +145,15 @@ internal sealed class DelegationTokensCommand(Output output)
             }));
             return;
         }
+        var showsHmac = parsed.GetValue(_create) || parsed.GetValue(_showsHmac);
         var table = new TextTable(
             "TOKENID", "HMAC", "OWNER", "REQUESTER", "RENEWERS", "ISSUEDATE", "EXPIRYDATE", "MAXDATE");
         foreach (var it in tokens)
         {
             table.Add(
-                it.Id, it.Hmac, it.Owner, it.Requester, $"[{string.Join(',', it.Renewers)}]",
-                Date(it.IssuedAtMs), Date(it.ExpiresAtMs), Date(it.RenewableUntilMs));
+                it.Id, showsHmac ? it.Hmac : "[hidden]", it.Owner, it.Requester,
+                $"[{string.Join(',', it.Renewers)}]", Date(it.IssuedAtMs), Date(it.ExpiresAtMs),
+                Date(it.RenewableUntilMs));
         }
         table.Print(output);
     }

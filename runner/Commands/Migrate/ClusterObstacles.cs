@@ -6,6 +6,7 @@ using Testbed.Foundation;
 using Testbed.Node.Authorization;
 using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
+using Testbed.Node.Serving;
 using Testbed.Operations.Sessions;
 using Testbed.Runner.Commands.Cluster;
 using Testbed.Wire;
@@ -124,6 +125,14 @@ internal sealed class ClusterObstacles(ClusterClient cluster, MemoryObstacles me
         {
             yield return new(
                 "health", place, "a replica is not in sync", "Start all brokers, and let them catch up");
+        }
+        if (topic.Name == OwnClients.RegistryTopic)
+        {
+            const string Problem = "lacks the schema.compatibility.level of Confluent's registry; here it is "
+                + "BACKWARD";
+            const string Fix = "If you have another level, put it into /config/:.__GLOBAL: before the "
+                + "takeover";
+            yield return new("schemas", place, Problem, Fix, false);
         }
         if (int.TryParse(Value("min.insync.replicas"), out var needed)
             && topic.Partitions.Any(it => it.Replicas.Count <= needed))

@@ -5,7 +5,6 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Operations;
-using Testbed.Runner.Commands.Terminal;
 using Testbed.Testing.Common;
 using Testbed.Testing.Processes.Search;
 using Testbed.Testing.Processes.Setup;
@@ -15,8 +14,7 @@ namespace Testbed.Runner.Commands.Test;
 /// <summary>One test whose flags are checked and whose files are read.</summary>
 internal sealed class PreparedTest
 {
-    private readonly Output _output;
-    private readonly ProgressLine _progress;
+    private readonly TestOutput _output;
     private readonly TestOptionsReader _reader;
     private readonly TestOptions _options;
     private readonly RunCase? _replay;
@@ -28,10 +26,10 @@ internal sealed class PreparedTest
     /// <param name="output">The command's streams.</param>
     /// <param name="name">The test's name in a file; null to name it after its service.</param>
     /// <exception cref="CommandException">A flag or a file is wrong.</exception>
-    public PreparedTest(TestFlags flags, ParseResult parsed, Output output, string? name = null)
+    public PreparedTest(TestFlags flags, ParseResult parsed, TestOutput output, string? name = null)
     {
         _output = output;
-        _progress = new(output);
+        new TestSecrets(flags).AddTo(output.Secrets, parsed);
         _reader = new TestOptionsReader(flags, parsed, output);
         _options = _reader.Read();
         _replay = _reader.Replay(_options);
@@ -47,7 +45,7 @@ internal sealed class PreparedTest
     public async Task<TestReport> Run(Func<RunCase, string> replayLineOf, CancellationToken stop)
     {
         var clock = Stopwatch.StartNew();
-        var test = new ServiceTest(_options, _reader.Budget(), _replay, Tell);
+        var test = new ServiceTest(_options, _reader.Budget(), _replay, _output.Tell);
         _reader.Warnings.ForEach(test.Outcome.Warn);
         if (ProcessFaults.Impossible is [_, ..] impossible)
         {
@@ -58,7 +56,7 @@ internal sealed class PreparedTest
         string? problem = null;
         try
         {
-            await _progress.ShowDuring(test.Run(stop), () => test.Progress);
+            await _output.Progress.ShowDuring(test.Run(stop), () => test.Progress);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -68,7 +66,7 @@ internal sealed class PreparedTest
         {
             problem = TestReport.ProblemOf(error);
         }
-        _progress.Clear();
+        _output.Progress.Clear();
         return new(Name, test.Outcome)
         {
             Options = _options,
@@ -85,16 +83,11 @@ internal sealed class PreparedTest
     private FailureStory Save(TestFailure failure, string replayLine)
     {
         var story = new FailureStory(failure, replayLine);
-        if (story.Save(_failures, Name) is { } warning)
+        _output.Secrets.AddClean(replayLine);
+        if (story.Save(_failures, Name, _output.Secrets) is { } warning)
         {
-            Tell($"warning: {warning}");
+            _output.Tell($"warning: {warning}");
         }
         return story;
-    }
-
-    private void Tell(string line)
-    {
-        _progress.Clear();
-        _output.Error.WriteLine(line);
     }
 }

@@ -13,7 +13,7 @@ using Testbed.Testing.Common;
 namespace Testbed.Runner.Commands.Test;
 
 /// <summary>`testbed test`: searches for a fault that makes a real process lose or repeat records.</summary>
-internal sealed class TestCommand(TestFlags flags, ParseResult typed, Output output)
+internal sealed class TestCommand(TestFlags flags, ParseResult typed, TestOutput output)
 {
     private const string Description =
         "Finds the faults that make a Kafka service of any language lose or repeat records. It runs the "
@@ -34,7 +34,7 @@ internal sealed class TestCommand(TestFlags flags, ParseResult typed, Output out
         var flags = new TestFlags();
         var command = new Command("test", Description);
         help.Group(command, flags.AddTo(command));
-        command.SetAction((parsed, stop) => new TestCommand(flags, parsed, output).Run(stop));
+        command.SetAction((parsed, stop) => new TestCommand(flags, parsed, new(output)).Run(stop));
         return command;
     }
 
@@ -43,6 +43,8 @@ internal sealed class TestCommand(TestFlags flags, ParseResult typed, Output out
     private async Task<int> Run(CancellationToken stop)
     {
         var folder = Environment.CurrentDirectory;
+        new TestSecrets(flags).AddTo(output.Secrets, typed);
+        output.Secrets.AddEnvironment();
         try
         {
             await (ReadsFile ? RunFile(stop) : RunCommandLine(stop));
@@ -72,11 +74,11 @@ internal sealed class TestCommand(TestFlags flags, ParseResult typed, Output out
         }
         var test = new PreparedTest(flags, typed, output);
         var writer = saves ? new TestFileWriter(flags, typed, test.Name) : null;
-        var report = await test.Run(one => flags.ReplayLine(typed, test: null, one), stop);
+        var report = await test.Run(one => ReplayLine.Of(flags, typed, test: null, one), stop);
         Print(report);
         if (writer is not null)
         {
-            output.Error.WriteLine(report.Problem is null
+            output.Tell(report.Problem is null
                 ? writer.Write(report.Outcome.Profile!.Facts)
                 : "Nothing is saved, because the test has not worked.");
         }
@@ -94,9 +96,9 @@ internal sealed class TestCommand(TestFlags flags, ParseResult typed, Output out
         {
             if (tests.Count > 1)
             {
-                output.Error.WriteLine($"== {test.Name}");
+                output.Tell($"== {test.Name}");
             }
-            Print(await test.Run(one => flags.ReplayLine(typed, test.Name, one), stop));
+            Print(await test.Run(one => ReplayLine.Of(flags, typed, test.Name, one), stop));
         }
     }
 
@@ -115,12 +117,11 @@ internal sealed class TestCommand(TestFlags flags, ParseResult typed, Output out
         var printer = new TestPrinter(report);
         if (report.Problem is not null)
         {
-            output.Error.WriteLine($"testbed test: {printer.ProblemText}");
+            output.Tell($"testbed test: {printer.ProblemText}");
         }
         if (!_printsJson && (report.Story is not null || report.Problem is null))
         {
-            output.WriteLine(printer.Text);
-            output.Flush();
+            output.Print(printer.Text);
         }
     }
 
@@ -144,7 +145,7 @@ internal sealed class TestCommand(TestFlags flags, ParseResult typed, Output out
         {
             var groups = _reports.GroupBy(static report => report.Summary, static report => report.Name);
             var sentences = groups.Select(static names => $"{names.Key}: {CallWords.List(names)}.");
-            output.WriteLine($"\n{string.Join(' ', sentences)}");
+            output.Print($"\n{string.Join(' ', sentences)}");
         }
     }
 
@@ -153,12 +154,12 @@ internal sealed class TestCommand(TestFlags flags, ParseResult typed, Output out
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            JUnitReport.Of(_reports).Save(path);
+            JUnitReport.Save(_reports, path, output.Secrets);
             return true;
         }
         catch (Exception error) when (PathCheck.IsAccessError(error))
         {
-            output.Error.WriteLine($"testbed test: cannot write --junit {path}: {error.Message}");
+            output.Tell($"testbed test: cannot write --junit {path}: {error.Message}");
             return false;
         }
     }

@@ -3,8 +3,6 @@ using System.Collections.Generic;
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Linq;
-using Testbed.Operations.Text;
-using Testbed.Runner.Commands.Executable;
 using Testbed.Runner.Commands.Flags;
 using Testbed.Runner.Commands.Records;
 using Testbed.Runner.Commands.Terminal;
@@ -287,25 +285,6 @@ internal sealed class TestFlags
         return [.. sections, new("Give inputs keys and schemas", [.. command.Options.Skip(countBefore)])];
     }
 
-    /// <summary>
-    /// Returns the command line that repeats a run, with the flags that describe the service.
-    /// </summary>
-    /// <param name="typed">The command line as the user has typed it.</param>
-    /// <param name="test">The name of the test in a file; null for a command after --.</param>
-    /// <param name="one">The run.</param>
-    public string ReplayLine(ParseResult typed, string? test, RunCase one)
-    {
-        Option[] dropped = [Runs, Budget, Replay, Save, Json, JUnit, .. OnlyForSearch];
-        var flags = GivenIn(typed).Where(flag => !dropped.Contains(flag.Option))
-            .Where(flag => test is not null || flag.Option != File)
-            .SelectMany(static flag => flag.Words);
-        string[] words = test is null
-            ? [Replay.Name, $"{one}", .. flags, "--", .. typed.GetRequiredValue(Service)]
-            : [test, Replay.Name, $"{one}", .. flags];
-        var quoted = words.Select(static word => word is "" ? "\"\"" : ShellWord.Of(word));
-        return $"{ShellWord.Of(OwnProgram.Name)} test {string.Join(' ', quoted)}";
-    }
-
     private static Option<string[]> Many(string name, string value, string description) =>
         new(name)
         {
@@ -332,10 +311,13 @@ internal record GivenFlag(Option Option, string Value)
     public bool MayRepeat => Option is Option<string[]>;
 
     /// <summary>The flag on a command line. A value that begins with a dash must be joined to it.</summary>
-    public string[] Words => (Option, Value) switch
+    public string[] Words => WordsWith(Value);
+
+    /// <summary>Like <see cref="Words"/>, but with another spelling of the value.</summary>
+    public string[] WordsWith(string value) => (Option, Value) switch
     {
         (Option<bool>, On) => [Option.Name],
-        (Option<bool>, _) or (_, ['-', _, ..]) => [$"{Option.Name}={Value}"],
-        _ => [Option.Name, Value],
+        (Option<bool>, _) or (_, ['-', _, ..]) => [$"{Option.Name}={value}"],
+        _ => [Option.Name, value],
     };
 }

@@ -4,7 +4,6 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Linq;
 using Testbed.Operations;
-using Testbed.Runner.Commands.Terminal;
 using Testbed.Testing.Common;
 using Testbed.Testing.Processes.Launchers;
 using Testbed.Testing.Processes.Search;
@@ -13,7 +12,7 @@ using Testbed.Testing.Processes.Setup;
 namespace Testbed.Runner.Commands.Test;
 
 /// <summary>Checks the flags of `testbed test` and reads its files, before any process starts.</summary>
-internal sealed class TestOptionsReader(TestFlags flags, ParseResult parsed, Output output)
+internal sealed class TestOptionsReader(TestFlags flags, ParseResult parsed, TestOutput output)
 {
     private const int UsualRuns = 30;
     private const int UsualRepetitions = 3;
@@ -76,6 +75,7 @@ internal sealed class TestOptionsReader(TestFlags flags, ParseResult parsed, Out
                 ? TestFlagValues.ServiceName(name)
                 : ProgramPath.NameOf(command),
             Inputs = [],
+            Secrets = output.Secrets,
             Others = Pairs(flags.Services).ConvertAll(TestFlagValues.Service),
             Instances = parsed.GetValue(flags.Instances) ?? 1,
             Before = parsed.GetValue(flags.Before),
@@ -114,6 +114,12 @@ internal sealed class TestOptionsReader(TestFlags flags, ParseResult parsed, Out
             Headers = All(flags.Headers).ConvertAll(TestFlagValues.Header),
         };
         Warnings.AddRange(files.Warnings);
+        var lines =
+            options.Inputs.Select(static it => it.Lines).Concat(options.Posts.Select(static it => it.Lines));
+        foreach (var line in lines.SelectMany(static it => it))
+        {
+            output.Secrets.AddText(line.Bytes.Span);
+        }
         return options;
     }
 

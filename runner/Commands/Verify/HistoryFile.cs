@@ -1,6 +1,6 @@
-using System.IO;
 using System.Linq;
 using Testbed.Models.Histories;
+using Testbed.Net;
 using Testbed.Runner.Commands.Terminal;
 
 namespace Testbed.Runner.Commands.Verify;
@@ -15,7 +15,7 @@ internal static class HistoryFile
         var acknowledged = history.Partitions.SelectMany(static it => it.Positions)
             .Where(static it => !it.IsPolled)
             .ToLookup(static it => it.Record, static it => (long?)it.Offset);
-        using var file = File.CreateText(path);
+        using var file = PrivateFiles.CreateText(path);
         foreach (var one in history.Events)
         {
             var offset = one.Record is null ? one.Offset + 1

@@ -75,7 +75,7 @@ internal sealed class VerifyRun(string name, Plan plan, string folder)
             .First(static it => !Path.Exists(it));
         try
         {
-            return Directory.CreateDirectory(path).FullName;
+            return PrivateFiles.CreateFolder(path);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -32,11 +32,14 @@ internal sealed class ProduceTally(string unit) : IProduceListener
         FailedCount++;
         if (_failures.Count < ProduceLimits.PrintedFailuresMax)
         {
-            _failures.Add($"{unit} {token}: {Words(result)}{(result.MayBeStored ? " (may be stored)" : "")}");
+            _failures.Add($"{unit} {token}: {Words(result)}");
         }
     }
 
-    private static string Words(in ProduceResult result) => result.Status switch
+    public static string Words(in ProduceResult result) =>
+        Cause(result) + (result.MayBeStored ? " (may be stored)" : "");
+
+    private static string Cause(in ProduceResult result) => result.Status switch
     {
         ProduceStatus.TimedOut when result.Error == ErrorCode.None =>
             "not stored in time, and no broker has refused it; see what testbed health says",

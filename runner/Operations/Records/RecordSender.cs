@@ -15,6 +15,7 @@ internal sealed class RecordSender(ClientSession session, Producer producer, Pro
     {
         Acks = Acks.All,
         IsIdempotent = true,
+        IsolatesInvalidRecords = true,
         LingerMs = ProduceLimits.LingerMs,
         RequestBytesMax = ProduceLimits.RequestBytesMax,
         RecordBytesMax = ProduceLimits.RecordBytesMax,

@@ -69,6 +69,8 @@ internal sealed class ClientSession : IAsyncDisposable
     /// </summary>
     public bool KeepsCallers { get; init; }
 
+    public ConnectionSecurity Security => _options.Connections.Security;
+
     public bool IsOfControllers => _options.IsOfControllers;
 
     private string? LoginFailure => _security is not null && _cluster!.LoginProblem is { } problem

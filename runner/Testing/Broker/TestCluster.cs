@@ -36,7 +36,7 @@ public sealed class TestCluster : IAsyncDisposable
         _admin = new TestAdmin(_brokers);
         Topics = new TestTopics(_brokers, _admin);
         _registry = new(() => new(_brokers, new(IPAddress.Loopback, options.RegistryPort)));
-        _containerRegistry = new(() => new(_brokers, new(IPAddress.Any, 0)));
+        _containerRegistry = new(() => new(_brokers, new(_brokers.ForContainers!, 0)));
     }
 
     /// <summary>The value for a client's bootstrap.servers. It stays the same after restarts.</summary>

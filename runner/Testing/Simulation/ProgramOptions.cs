@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Microsoft.Extensions.DependencyInjection;
+using Testbed.Testing.Common;
 
 namespace Testbed.Testing.Simulation;
 
@@ -37,4 +38,18 @@ public sealed record ProgramOptions
     /// The text that each start reads from the console. After it, a read waits for the stop.
     /// </summary>
     public string Input { get; init; } = "";
+
+    internal void AddSecretsTo(SecretFilter secrets)
+    {
+        foreach (var (name, value) in Variables)
+        {
+            secrets.AddValue(name, value);
+        }
+        foreach (var (name, value) in Settings)
+        {
+            secrets.AddValue(name, value ?? "");
+        }
+        secrets.AddArguments([.. Arguments]);
+        secrets.AddText(Input);
+    }
 }

@@ -213,6 +213,7 @@ public sealed class SimulatedCluster
                 + "calls, and not through reflection or a delegate that was created before the run.");
         }
         var program = Fiber.Outside(() => load(tests));
+        options.AddSecretsTo(_run.Secrets);
         _run.Journal.Tally.Gaps.Programs.Add(program);
         var service = Run(name, static host => ProgramProcess.Of(host.Process)!.Lifetime.Run());
         (service.Program, service.Options, _run.RunsPrograms) = (program, options, true);

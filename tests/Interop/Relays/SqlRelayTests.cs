@@ -150,14 +150,27 @@ public sealed class SqlRelayTests(SqlServers servers) : IClassFixture<SqlServers
     }
 
     [TheoryWith(Need.Sql)]
-    [InlineData("simple app require", 1)]
-    [InlineData("simple strict prefer", 2)]
-    [InlineData("pymysql strict prefer", 3)]
-    public async Task A_login_that_needs_TLS_works_in_the_repeated_run(string login, int zeroCount)
+    [InlineData("simple app prefer", "select ssl from pg_stat_ssl where pid = pg_backend_pid()", "True")]
+    [InlineData("simple app disable", "select ssl from pg_stat_ssl where pid = pg_backend_pid()", "False")]
+    [InlineData("simple strict prefer", "select 1", "1")]
+    [InlineData("pymysql strict prefer", "select 1", "1")]
+    public async Task The_relay_keeps_TLS_to_the_server_and_reads_the_statements(
+        string login, string query, string result)
     {
-        // The choice lasts for an address, so each case spells the address differently.
-        var real = await (login.StartsWith("pymysql") ? servers.MariaDb : servers.Postgres);
-        var server = real with { Host = $"127.0.0.{new string('0', zeroCount)}1" };
+        using var tap =
+            new ScriptedRelay(await (login.StartsWith("pymysql") ? servers.MariaDb : servers.Postgres));
+
+        Assert.Equal([result], await SqlServers.Run(tap, login, [query]));
+        Assert.Contains(tap.Requests, it => it.Shown.StartsWith(query[..8], StringComparison.Ordinal));
+    }
+
+    [FactWith(Need.Sql)]
+    public async Task A_client_that_requires_TLS_works_in_the_repeated_run()
+    {
+        var login = "simple app require";
+
+        // The choice lasts for an address, so this test spells the address differently.
+        var server = await servers.Postgres with { Host = "127.0.0.01" };
         using (var first = new ScriptedRelay(server))
         {
             await Assert.ThrowsAsync<InvalidOperationException>(() => SqlServers.Run(first, login, []));

@@ -51,6 +51,7 @@ public sealed class KafkaVariablesTests
         """;
 
     private const string WithPasswords = Common + """
+        KAFKA_CONTROLLER_NETWORK_IS_PRIVATE: true
         KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9094,PLAINTEXT://broker:19094
         KAFKA_CONTROLLER_QUORUM_VOTERS: 1@broker:29093
         KAFKA_LISTENERS: CONTROLLER://:29093,HOST://:9094,PLAINTEXT://:19094
@@ -65,6 +66,8 @@ public sealed class KafkaVariablesTests
         KAFKA_LISTENERS: SSL://:9093,CONTROLLER://:29093,PLAINTEXT://:19093
         KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: SSL:SSL,CONTROLLER:PLAINTEXT,PLAINTEXT:SSL
         KAFKA_SSL_CLIENT_AUTH: required
+        KAFKA_SSL_TRUSTSTORE_LOCATION: /etc/kafka/secrets/kafka.truststore.jks
+        KAFKA_CONTROLLER_NETWORK_IS_PRIVATE: true
         """;
 
     private const string Image = "TESTBED_IMAGE_CONFIG: /nowhere/server.properties\n";

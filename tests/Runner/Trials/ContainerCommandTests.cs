@@ -14,7 +14,7 @@ namespace Testbed.Tests.Runner.Trials;
 [UnsupportedOSPlatform("windows")]
 public sealed class ContainerCommandTests : IDisposable
 {
-    private const string Run = "run|--env=BROKERS|--env=a.b=c d";
+    private const string Run = "run|--env=BROKERS|--env-file=FILE";
     private const string Own = "--network=host|--stop-timeout=0";
     private const string Added = $"--name=testbed|{Own}|--volume=DIR:DIR:z";
 
@@ -73,6 +73,9 @@ public sealed class ContainerCommandTests : IDisposable
         Assert.StartsWith($"testbed test cannot use `docker {named}`. ", text);
     }
 
+    private static string FileName(Match path) =>
+        File.ReadAllText(path.Value) == "a.b=c d\n" ? "FILE" : path.Value;
+
     private async Task<(int ExitCode, string Text)> Launch(string words)
     {
         await File.WriteAllTextAsync(_folder.PathOf("docker"), "#!/bin/sh\nprintf '%s|' \"$@\"\n");
@@ -85,9 +88,10 @@ public sealed class ContainerCommandTests : IDisposable
         };
         var line = GuardedProcess.InShell($"true; docker {words.Replace("DIR", _folder.Path)}");
         using var program = new LaunchedProgram(line, variables, _folder.Path);
-        var output = new OutputTail();
+        var output = new OutputTail(new());
         await Deadline.Of(output.Follow(program));
         var text = output.Text.Replace(_folder.Path, "DIR");
+        text = Regex.Replace(text, @"(?<=--env-file=)[^|]+", FileName, RegexOptions.None, Deadline.Limit);
         return (await program.Exited, Regex.Replace(text, @"-\w{6}-\d+", "", RegexOptions.NonBacktracking));
     }
 }

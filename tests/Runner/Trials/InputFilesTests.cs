@@ -78,6 +78,25 @@ public sealed class InputFilesTests : IDisposable
         Assert.Contains(words, error.Message);
     }
 
+    [Theory]
+    [InlineData("id,to\r\n007,'a, b\n\nc'\r\n2,5' wide\r\n",
+        "2={'id':'007','to':'a, b\\n\\nc'}|5={'id':'2','to':'5\\' wide'}")]
+    [InlineData("\uFEFFsep=;\nid;sum;;\n1;2,50;;\n;;;\n\n", "3={'id':'1','sum':'2,50'}")]
+    [InlineData("id\tLast, first\n1\tKöln", "2={'id':'1','Last, first':'Köln'}")]
+    [InlineData("id, to\r1, 'a,b'\r", "2={'id':'1','to':'a,b'}")]
+    [InlineData("name\n'a;b'", "2={'name':'a;b'}")]
+    public void Each_row_of_a_CSV_file_is_an_object(string text, string records) =>
+        Assert.Equal(records, Shown(Files().Topic("orders", Save("in.csv", text)).Lines));
+
+    [Theory]
+    [InlineData("a,b\n1,2\n1,2,3", "line 3 has 3 fields")]
+    [InlineData("a,b\n1,'2\n3,4", "quotes of the row in line 2")]
+    [InlineData("a,a\n1,2", "has 'a' twice")]
+    [InlineData("a,,c\n1,2,3", "column 2 has no name")]
+    [InlineData("a,b\n1,K\uFFFDln", "line 2 is not UTF-8")]
+    public void A_broken_CSV_file_is_refused(string text, string words) => Assert.Contains(
+        words, Assert.Throws<CommandException>(() => Files().Topic("orders", Save("in.csv", text))).Message);
+
     [Fact]
     public void Lines_with_JSON_keys_stay_lines()
     {

@@ -94,7 +94,7 @@ public sealed class TestFileTests : IDisposable
         using var output = new Output(Stream.Null, Stream.Null, TextWriter.Null);
 
         var error = Assert.Throws<CommandException>(
-            () => Open(text.Replace(": IN", $": {input}"), "").Chosen[0].Prepare(output));
+            () => Open(text.Replace(": IN", $": {input}"), "").Chosen[0].Prepare(new(output)));
 
         Assert.StartsWith("testbed.yaml, line ", error.Message);
         Assert.Contains(words, error.Message);

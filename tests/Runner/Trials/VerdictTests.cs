@@ -208,14 +208,15 @@ public sealed class VerdictTests
         var verdict = Verdict.Of(profile, run);
         using var file = new MemoryStream();
 
-        Transcript.Of(profile, run, verdict).WithTimeline([$"sent {Secret}"]).Write(file);
+        (Transcript.Of(profile, run, verdict, new()) with { Timeline = [$"sent {Secret}"] }).Write(file);
 
         file.Position = 0;
         var saved = Transcript.Read(file);
         Assert.Contains("correct-horse", verdict.Finding!.Message);
         Assert.DoesNotContain("correct-", Encoding.UTF8.GetString(file.ToArray()));
         Assert.DoesNotContain("correct-", Encoding.UTF8.GetString(saved.Run!.Written[0].RawValue!));
-        Assert.Equal(saved.Verdict, SavedVerdict.Of(saved.Judge()));
+        Assert.Equal(
+            saved.Verdict with { Message = "" }, SavedVerdict.Of(saved.Judge()) with { Message = "" });
 
         static List<ComparedRecord> Logins(string digits) =>
             In("out", digits.Select(static it => $$"""{"order":{{it}},"password":"{{Secret}}"}"""));

@@ -15,6 +15,9 @@ public sealed class ProbeProgram
             case ["site", var url]:
                 await ProbeSite.Create().RunAsync(url);
                 break;
+            case ["gossip", ..]:
+                Gossip.Tell();
+                break;
             case ["secure"]:
                 await RunSecureSite();
                 break;

@@ -113,10 +113,14 @@ internal sealed class StartSettings(
         var given = Override(settings).ToDictionary();
         var lost = ignored.FirstOrDefault(
             one => BitnamiVariables.Protects(one.Key, one.Value) && !given.ContainsKey(one.Key));
-        return lost.Key is null || !KafkaVariables.IsImage(environment)
-            ? settings
-            : throw new CommandException($"a KAFKA_ variable sets {lost.Key}, but --config turns the "
+        if (lost.Key is not null && KafkaVariables.IsImage(environment))
+        {
+            throw new CommandException($"a KAFKA_ variable sets {lost.Key}, but --config turns the "
                 + $"variables off. Move the setting into {file}");
+        }
+        return given.Count > 0
+            ? settings
+            : throw new CommandException($"{file} has no settings. For the defaults, leave out --config");
     }
 
     private List<KeyValuePair<string, string>> Override(IReadOnlyList<KeyValuePair<string, string>> given)

@@ -14,6 +14,8 @@ namespace Testbed.Runner.Commands.Nodes;
 /// <summary>The flags of `testbed test-cluster`.</summary>
 internal sealed class TestClusterFlags
 {
+    private const string InEnvironment = "--flags-in-environment";
+
     public Option<int?> Brokers { get; } = new("--brokers")
     {
         Description =
@@ -73,7 +75,7 @@ internal sealed class TestClusterFlags
     public Option<string?> ContainerHost { get; } = new("--container-host")
     {
         Description = "The name under which containers reach this machine, such as host.docker.internal. "
-            + "Opens second ports of the brokers and the registry on all of the machine's networks.",
+            + "Opens second ports of the brokers and the registry at that address.",
         HelpName = "host",
     };
 
@@ -103,6 +105,18 @@ internal sealed class TestClusterFlags
         Brokers, FirstBrokerId, Topics, Overrides, Ports, RegistryPort, ControlPort, Sasl, Users, Tls,
         ContainerHost, SyncTopicCreation, CleanEachTest, KeepData, IsWhileInput,
     ];
+
+    /// <summary>
+    /// The fixtures pass their flags in a variable, with a unit separator between them. The flags may have
+    /// passwords, and each user of the machine can read command lines.
+    /// </summary>
+    public static string[] WithThoseOfFixture(string[] args)
+    {
+        var flags = Environment.GetEnvironmentVariable("TESTBED_CLUSTER_FLAGS") ?? "";
+        return args is [TestClusterCommand.Name, .., InEnvironment]
+            ? [.. args[..^1], .. flags.Split('\x1f', StringSplitOptions.RemoveEmptyEntries)]
+            : args;
+    }
 
     /// <exception cref="CommandException">The flags have a mistake.</exception>
     public TestClusterOptions OptionsOf(ParseResult parsed)

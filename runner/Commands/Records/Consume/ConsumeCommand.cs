@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Diagnostics;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
@@ -37,6 +38,7 @@ internal sealed class ConsumeCommand
     private readonly int? _partition;
     private readonly long _begin;
     private readonly bool _exitsAtEnd;
+    private readonly bool _isExport;
     private readonly bool _skipsErrors;
     private readonly long _countMax;
     private readonly long? _timeoutMs;
@@ -49,7 +51,12 @@ internal sealed class ConsumeCommand
         _output = output;
         _decodes = flags.Formatter.Decodes(parsed);
         _target = flags.Settings.Target(flags.Client, parsed, usesRegistry: _decodes is not (false, false));
-        _options = ConsumeSettings.OfFetches.Apply(new() { StopsAtDamage = true }, _target.Settings);
+
+        // `produce --json` would store the records of an aborted transaction as committed ones.
+        _isExport = flags.Formatter.PrintsJson(parsed) && !_target.Settings.ContainsKey("isolation.level");
+        var isolation = _isExport ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted;
+        _options = ConsumeSettings.OfFetches
+            .Apply(new() { StopsAtDamage = true, Isolation = isolation }, _target.Settings);
         _share = flags.Share is { } share
             ? (ShareConsumeFlags.Options(flags, parsed, _target, output.IsKafkaScript), share.Verdict(parsed))
             : null;
@@ -97,8 +104,15 @@ internal sealed class ConsumeCommand
         foreach (var topic in IsMember ? [] : topics)
         {
             plans.AddRange(await session.Run(
-                cluster => new ReadingPlanner(cluster, topic, _options.Isolation)
+                cluster =>
+                    new ReadingPlanner(cluster, topic, _options.Isolation) { AwaitsTransactions = _isExport }
                     .Plan(_partition, _begin, _exitsAtEnd), cancel));
+        }
+        foreach (var plan in plans.Where(static it => it.HasOpenTransaction))
+        {
+            _output.Error.WriteLine(
+                $"{plan.Partition} has an open transaction, so its last records come when "
+                + "that has ended. See: testbed transactions list");
         }
         IConsumeSource source = _share is var (share, verdict)
             ? await ShareSource.Begin(

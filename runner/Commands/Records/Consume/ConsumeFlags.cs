@@ -78,7 +78,8 @@ internal sealed class ConsumeFlags(ShareConsumeFlags? share)
 
     public Option<string?> Isolation { get; } = new("--isolation-level")
     {
-        Description = "Whether records of open and aborted transactions are seen, as by default.",
+        Description = "Whether records of open and aborted transactions are seen. By default they are, "
+            + "except with --json.",
         HelpName = "read_uncommitted|read_committed",
     };
 

@@ -55,6 +55,8 @@ internal sealed class FormatterFlags(bool rejectsErrors)
         command.Validators.Add(result => Array.ForEach(ofText, it => FlagRules.Exclude(result, _json, it)));
     }
 
+    public bool PrintsJson(ParseResult parsed) => parsed.GetValue(_json);
+
     public (bool Keys, bool Values) Decodes(ParseResult parsed) =>
         (parsed.GetValue(_decodeKeys), parsed.GetValue(_decode));
 

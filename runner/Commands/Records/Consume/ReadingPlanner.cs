@@ -15,6 +15,9 @@ internal sealed class ReadingPlanner(ClusterClient cluster, string topic, Isolat
 {
     private readonly OffsetFinder _offsets = new(cluster);
 
+    /// <summary>Whether the end includes the records that an open transaction still hides.</summary>
+    public bool AwaitsTransactions { get; init; }
+
     /// <summary>
     /// Throws <see cref="CommandException"/> if the topic, partition or offset does not exist.
     /// </summary>
@@ -58,7 +61,11 @@ internal sealed class ReadingPlanner(ClusterClient cluster, string topic, Isolat
     private async EngineTask<ReadingPlan> Plan(TopicPartition partition, long begin, bool endsNow)
     {
         var first = await Find(partition, OffsetFinder.Earliest);
-        var last = await Find(partition, OffsetFinder.Latest);
+        var written = AwaitsTransactions && endsNow
+            ? await Find(partition, OffsetFinder.Latest, IsolationLevel.ReadUncommitted)
+            : Offset.Zero;
+        var stable = await Find(partition, OffsetFinder.Latest);
+        var last = Offset.Max(written, stable);
         if (begin >= 0 && (begin < first.Value || begin > last.Value))
         {
             throw new CommandException(
@@ -71,13 +78,14 @@ internal sealed class ReadingPlanner(ClusterClient cluster, string topic, Isolat
             OffsetFinder.Latest => last,
             _ => new Offset(begin),
         };
-        return new ReadingPlan(partition, at, endsNow ? last : null);
+        return new ReadingPlan(
+            partition, at, endsNow ? last : null) { HasOpenTransaction = stable < written };
     }
 
-    private async EngineTask<Offset> Find(TopicPartition partition, long spec)
+    private async EngineTask<Offset> Find(TopicPartition partition, long spec, IsolationLevel? level = null)
     {
         var deadline = cluster.Shard.Now.PlusMs(ClientSession.QueryTimeoutMs);
-        var response = await _offsets.Find(partition, spec, isolation, deadline);
+        var response = await _offsets.Find(partition, spec, level ?? isolation, deadline);
         return response.Error == ErrorCode.None
             ? response.Offset
             : throw new CommandException(
@@ -89,4 +97,7 @@ internal sealed class ReadingPlanner(ClusterClient cluster, string topic, Isolat
 /// <summary>
 /// The offset range to read from a partition. End is exclusive; null means to read without an end.
 /// </summary>
-internal sealed record ReadingPlan(TopicPartition Partition, Offset Begin, Offset? End);
+internal sealed record ReadingPlan(TopicPartition Partition, Offset Begin, Offset? End)
+{
+    public bool HasOpenTransaction { get; init; }
+}

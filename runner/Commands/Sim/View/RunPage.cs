@@ -6,6 +6,8 @@ using System.IO.Compression;
 using System.Linq;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
+using Testbed.Operations.Text;
 using Testbed.Runner.Commands.Executable;
 using Testbed.Sim.Recording;
 
@@ -45,6 +47,19 @@ internal static class RunPage
         using (var zip = new GZipStream(packed, CompressionLevel.Optimal, leaveOpen: true))
         using (var json = new Utf8JsonWriter(zip))
         {
+            if (story?.Filter is { } filter)
+            {
+                filter(JsonNode.Parse(JsonStyle.Text(WriteAll)))!.WriteTo(json);
+            }
+            else
+            {
+                WriteAll(json);
+            }
+        }
+        return Convert.ToBase64String(packed.GetBuffer(), 0, (int)packed.Length);
+
+        void WriteAll(Utf8JsonWriter json)
+        {
             json.WriteStartObject();
             WriteRun(json, run, recording);
             new RecordingWriter(json, recording).WriteMembers();
@@ -54,7 +69,6 @@ internal static class RunPage
             }
             json.WriteEndObject();
         }
-        return Convert.ToBase64String(packed.GetBuffer(), 0, (int)packed.Length);
     }
 
     private static void WriteRun(Utf8JsonWriter json, PageHeader run, RunRecording recording)

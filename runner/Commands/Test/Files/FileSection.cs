@@ -61,7 +61,7 @@ internal sealed class FileSection(FileKeys keys, YamlValues yaml)
         var text = yaml.TextOf(Command!, FileKeys.Command).Trim();
         var plain = text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
         var needsShell = text.AsSpan().ContainsAny(ShellSigns) || plain.FirstOrDefault("").Contains('=');
-        return needsShell ? GuardedProcess.InShell(text) : plain;
+        return needsShell ? GuardedProcess.InShell(YamlValues.ExpandForShell(text)) : plain;
     }
 
     private string Unknown(string name)

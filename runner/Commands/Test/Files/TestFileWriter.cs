@@ -5,11 +5,11 @@ using System.IO;
 using System.Linq;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Testbed.Net;
 using Testbed.Operations;
 using Testbed.Operations.Text;
 using Testbed.Runner.Commands.Flags;
 using Testbed.Testing.Common;
-using Testbed.Testing.Processes.Setup;
 using Testbed.Testing.Processes.Verdicts;
 
 namespace Testbed.Runner.Commands.Test;
@@ -29,15 +29,12 @@ internal sealed class TestFileWriter
         new(@"^[\w./][\w./=+@{}:-]*(?: [\w./=+@{}-]+)*$", RegexOptions.NonBacktracking);
 
     private static readonly Regex PlainWord = new(@"^[\w./=+@{}:,-]+$", RegexOptions.NonBacktracking);
-    private static readonly Regex UrlPassword =
-        new(@"(?<user>://[^/:@\s]*:)[^/@\s]+@", RegexOptions.NonBacktracking);
-
     private readonly TestFlags _flags;
     private readonly ParseResult _typed;
     private readonly FileKeys _keys;
     private readonly string _name;
     private readonly string _path;
-    private readonly SortedSet<string> _variables = new(StringComparer.Ordinal);
+    private readonly TestSecrets _secrets;
 
     /// <summary>Checks before the test that the file can take it.</summary>
     /// <exception cref="CommandException">It cannot.</exception>
@@ -45,6 +42,7 @@ internal sealed class TestFileWriter
     {
         _flags = flags;
         _typed = typed;
+        _secrets = new TestSecrets(flags);
         _keys = new FileKeys(flags, typed.CommandResult.Command);
         _name = TestFlagValues.IsWord(name) ? name : throw Refusal("give the test a name with --name.");
         _path = TestFile.PathOf(flags, typed);
@@ -66,22 +64,20 @@ internal sealed class TestFileWriter
         try
         {
             var addition = AdditionOf(facts);
-            var temporary = $"{_path}.{Environment.ProcessId}.tmp";
 
             // The old bytes stay, because a comment may be in any encoding.
             var bytes = File.Exists(_path) ? File.ReadAllBytes(_path) : [];
             using var reader = new StreamReader(new MemoryStream(bytes));
             reader.Peek();    // reads the byte-order mark
-            File.WriteAllBytes(temporary, [.. bytes, .. reader.CurrentEncoding.GetBytes(addition)]);
-            File.Move(temporary, _path, overwrite: true);
+            PrivateFiles.Rewrite(_path, [.. bytes, .. reader.CurrentEncoding.GetBytes(addition)]);
         }
         catch (Exception error) when (PathCheck.IsAccessError(error))
         {
             throw Refusal($"cannot write {_path}: {error.Message}");
         }
-        var secrets = _variables.Count == 0
+        var secrets = _secrets.Variables.Count == 0
             ? ""
-            : $" Secrets are left out, so set {CallWords.List(_variables)} in the environment.";
+            : $" Secrets are left out, so set {CallWords.List(_secrets.Variables)} in the environment.";
         return $"Saved the test {_name} in {_path}. `testbed test` runs it.{secrets}";
     }
 
@@ -94,7 +90,8 @@ internal sealed class TestFileWriter
     /// <summary>JSON's strings are YAML too.</summary>
     private static string Quoted(string text) => text switch
     {
-        _ when text.Any(char.IsControl) => $"\"{JsonEncodedText.Encode(text, JsonStyle.Writing.Encoder)}\"",
+        _ when text.Any(static it => char.IsControl(it) || it is '\u2028' or '\u2029' or '\uFEFF') =>
+            $"\"{JsonEncodedText.Encode(text, JsonStyle.Writing.Encoder)}\"",
         _ when PlainText.IsMatch(text) && !text.EndsWith(':') && !text.Contains(": ") => text,
         _ => $"'{text.Replace("'", "''")}'",
     };
@@ -133,16 +130,18 @@ internal sealed class TestFileWriter
     private IEnumerable<string> KeyLines()
     {
         var command = _typed.GetRequiredValue(_flags.Service);
-        if (command.All(PlainWord.IsMatch) && !command.Any(UrlPassword.IsMatch))
+        var words =
+            command.Select((it, at) => WithVariables(it, TestSecrets.InCommand(command, at))).ToList();
+        if (words.TrueForAll(PlainWord.IsMatch))
         {
             yield return $"{FileKeys.Command}: {Quoted(string.Join(' ', command))}";
         }
         else
         {
             yield return $"{FileKeys.Command}:";
-            foreach (var word in command)
+            foreach (var word in words)
             {
-                yield return $"  - {Quoted(WithoutPassword(YamlValues.Escape(word), "URL"))}";
+                yield return $"  - {Quoted(word)}";
             }
         }
         Option[] dropped = [_flags.Name, _flags.File, _flags.Save, _flags.Json, _flags.JUnit];
@@ -156,8 +155,7 @@ internal sealed class TestFileWriter
     private IEnumerable<string> LinesOf(IGrouping<Option, GivenFlag> flags)
     {
         var key = FileKeys.NameOf(flags.Key);
-        var isForShell = _keys.IsForShell(flags.Key);
-        var values = flags.Select(flag => isForShell ? flag.Value : YamlValues.Escape(flag.Value)).ToList();
+        var values = flags.Select(TextOf).ToList();
         var pairs = values.ConvertAll(value => PairOf(flags.Key, value));
         if (pairs.Contains(null))
         {
@@ -180,26 +178,20 @@ internal sealed class TestFileWriter
             return null;
         }
         var at = option == _flags.Posts ? text.LastIndexOf(sign) : text.IndexOf(sign);
-        var name = text[..at];
-        var value = option == _flags.Headers ? text[(at + 1)..].Trim() : text[(at + 1)..];
-        if (option != _flags.Variables && option != _flags.Headers)
-        {
-            return new(name, value);
-        }
-        var variable = string.Concat(name.Select(static it => char.IsAsciiLetterOrDigit(it) ? it : '_'));
-        variable = option == _flags.Headers ? variable.ToUpperInvariant() : variable;
-        var isSecret = Patterns.IsSecretName(name) && value is not "" && !value.Contains('{');
-        return new(name, isSecret ? Variable(variable) : WithoutPassword(value, variable));
+        return new(text[..at], option == _flags.Headers ? text[(at + 1)..].Trim() : text[(at + 1)..]);
     }
 
-    private string WithoutPassword(string text, string name) =>
-        UrlPassword.Replace(text, match => $"{match.Groups["user"].Value}{Variable($"{name}_PASSWORD")}@");
+    /// <summary>In a shell command, :? makes the shell stop if the variable is not set.</summary>
+    private string TextOf(GivenFlag flag) => !_keys.IsForShell(flag.Option) || OperatingSystem.IsWindows()
+        ? WithVariables(flag.Value, _secrets.In(flag))
+        : FoundSecret.Replace(
+            flag.Value,
+            _secrets.In(flag),
+            it => ShellLine.Variable(flag.Value, it.Start, $"${{{_secrets.VariableOf(it)}:?}}"),
+            part => flag.Value.Contains('\'') || part.Contains("$${") ? YamlValues.Escape(part) : part);
 
-    private string Variable(string name)
-    {
-        _variables.Add(name);
-        return $"${{{name}}}";
-    }
+    private string WithVariables(string text, List<FoundSecret> secrets) =>
+        FoundSecret.Replace(text, secrets, it => $"${{{_secrets.VariableOf(it)}}}", YamlValues.Escape);
 
     private sealed record Pair(string Name, string Value);
 }

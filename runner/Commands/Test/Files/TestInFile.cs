@@ -6,7 +6,6 @@ using System.Linq;
 using Testbed.Node.Registry;
 using Testbed.Operations;
 using Testbed.Runner.Commands.Flags;
-using Testbed.Runner.Commands.Terminal;
 using Testbed.Schemas;
 using YamlDotNet.RepresentationModel;
 
@@ -40,10 +39,11 @@ internal sealed class TestInFile(string name, YamlNode key, FileKeys keys, YamlV
 
     /// <summary>Checks the test, and reads its inputs. Call it in the file's folder.</summary>
     /// <exception cref="CommandException">The test has a mistake. The message has its line.</exception>
-    public PreparedTest Prepare(Output output)
+    public PreparedTest Prepare(TestOutput output)
     {
         var given = AllFlags();
         var words = WordsOf(given);
+        output.Secrets.Add(given.SelectMany(new TestSecrets(_flags).In));
 
         // The flags remember the schemas of their test, so each test gets its own.
         var flags = new TestFlags();
@@ -96,8 +96,12 @@ internal sealed class TestInFile(string name, YamlNode key, FileKeys keys, YamlV
             && (flag.MayRepeat || ReferenceEquals(flag, all.FindLast(last => last.Option == flag.Option))));
     }
 
-    private GivenFlag Expanded(FlagInFile flag) =>
-        keys.IsForShell(flag.Option) ? flag : flag with { Value = yaml.Expand(flag.Value, flag.Line) };
+    private GivenFlag Expanded(FlagInFile flag) => flag with
+    {
+        Value = keys.IsForShell(flag.Option)
+            ? YamlValues.ExpandForShell(flag.Value)
+            : yaml.Expand(flag.Value, flag.Line),
+    };
 
     private GivenFlag Rooted(GivenFlag flag)
     {

@@ -5,6 +5,7 @@ using System.Linq;
 using System.Text.RegularExpressions;
 using Testbed.Node.Settings;
 using Testbed.Operations;
+using Testbed.Testing.Common;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
@@ -56,8 +57,12 @@ internal sealed class YamlValues(string path)
             var line = (error as YamlException)?.Start.Line ?? parser.Current?.End.Line ?? 1;
             var lines = text.Split('\n');
 
-            // The parser blames the line before one that is indented with a tab.
-            line += IsIndentedWithTab(lines.ElementAtOrDefault((int)line) ?? "") ? 1 : 0;
+            // For a tab, the parser blames the line in which the mapping or value before it has begun.
+            var readCount = (int)Math.Max(line, parser.Current?.End.Line ?? 1);
+            var tab = Array.FindIndex(lines, Math.Min((int)line - 1, lines.Length), IsIndentedWithTab);
+            var isNext = tab >= 0
+                && lines.Take(tab).Skip(readCount).All(static it => it.Trim() is "" or ['#', ..]);
+            line = isNext && error.GetType() != typeof(YamlException) ? tab + 1 : line;
             line = error is AnchorNotFoundException ? LineOfUnknownAlias(text) : line;
             var source = lines.ElementAtOrDefault((int)line - 1) ?? "";
             throw Mistake(line, $"{error.Message.TrimEnd('.')}. {AdviceFor(error, source)}");
@@ -127,6 +132,30 @@ internal sealed class YamlValues(string path)
             ?? throw Mistake(line, $"the variable {name} is not set. Set it, or write ${{{name}:-default}}.");
     });
 
+    /// <summary>
+    /// Like <see cref="Expand"/>, but leaves the work to the shell, so that a value is never read as a
+    /// command. Between single quotes, a name that is neither set nor has a default may be meant for an inner
+    /// shell.
+    /// </summary>
+    public static string ExpandForShell(string line) => Variable.Replace(line, match =>
+    {
+        if (match.Groups["escape"].Success)
+        {
+            return match.Value[1..];
+        }
+        var value = Environment.GetEnvironmentVariable(match.Groups["name"].Value);
+        if (OperatingSystem.IsWindows())
+        {
+            return value is null && match.Groups["default"] is { Success: true } usual
+                ? usual.Value
+                : $"%{match.Groups["name"].Value}%";
+        }
+        var hasValue = value is not null || match.Groups["default"].Success;
+        return hasValue && ShellLine.IsInSingleQuotes(line, match.Index)
+            ? ShellLine.Variable(line, match.Index, match.Value)
+            : match.Value;
+    });
+
     /// <summary>Returns a text that <see cref="Expand"/> turns into this one.</summary>
     public static string Escape(string text) => Variable.Replace(text, static match => $"${match.Value}");
 
@@ -149,7 +178,8 @@ internal sealed class YamlValues(string path)
         return 1;
     }
 
-    private static bool IsIndentedWithTab(string line) => line.TrimStart(' ').StartsWith('\t');
+    private static bool IsIndentedWithTab(string line) =>
+        line.TrimStart(' ').StartsWith('\t') && line.Trim() is not ("" or ['#', ..]);
 
     private static string AdviceFor(Exception error, string line) => line switch
     {

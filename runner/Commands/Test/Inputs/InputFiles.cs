@@ -98,6 +98,12 @@ internal sealed class InputFiles(
     private List<InputLine> ReadText(string flag, string path, string? topic)
     {
         using var file = path == "-" ? null : File.OpenRead(path);
+        var hasSeparators = topic is not null && flags.SplitsLines(parsed);
+        if (file is not null && CsvInput.IsCsvFile(path) && !hasSeparators)
+        {
+            using var csv = new StreamReader(file);
+            return CsvInput.RecordsOf(csv.ReadToEnd());
+        }
         var reader = RecordFormatFlags.Open(file ?? standardInput);
         var lines = new List<ReadOnlyMemory<byte>>();
         while (reader.Read() is [_, ..] block)
@@ -106,7 +112,7 @@ internal sealed class InputFiles(
         }
         var text = new InputText(warning => Warnings.Add($"{flag} {path}: {warning}"))
         {
-            HasSeparators = topic is not null && flags.SplitsLines(parsed),
+            HasSeparators = hasSeparators,
             IsJson = InputText.IsJsonFile(path),
             HasOnlyObjects = topic is not null && parsed.GetValue(flags.Json),
         };

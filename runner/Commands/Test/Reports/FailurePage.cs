@@ -25,7 +25,8 @@ internal static class FailurePage
     /// </summary>
     private const int NeighboursMax = 50;
 
-    public static string Write(TestFailure failure, ProcessJournal journal, RunStory story, string replay)
+    public static string Write(
+        TestFailure failure, ProcessJournal journal, RunStory story, string replay, SecretFilter secrets)
     {
         var (run, finding, world) = (failure.Run, failure.Finding, new World(seed: 0));
         var recorder = RunRecorder.On(world);
@@ -47,7 +48,8 @@ internal static class FailurePage
         {
             Records = RecordsOf(run, finding, failure.Profile.Rules.Labels),
         };
-        return RunPage.Write(header, recorder.Finish(), story.Tell(names));
+        return RunPage.Write(
+            header, recorder.Finish(), story.Tell(names) with { Filter = secrets.HideInJson });
     }
 
     private static void Play(World world, JournalEntry entry, RunEvent source)

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
+using Testbed.Net;
 using Testbed.Operations.Text;
 using Testbed.Runner.Commands.Flags;
 using Testbed.Testing.Common;
@@ -86,16 +87,19 @@ internal sealed class FailureStory
     }
 
     /// <summary>Writes NAME.html, NAME.log and NAME.json. Returns why that has failed, or null.</summary>
-    public string? Save(string folder, string name)
+    public string? Save(string folder, string name, SecretFilter secrets)
     {
         try
         {
-            var stem = Path.Join(Directory.CreateDirectory(folder).FullName, name);
-            File.WriteAllLines($"{stem}.log", _failure.Run.Logs.Select(static it => it.Output.Text));
-            File.WriteAllText($"{stem}.html", FailurePage.Write(_failure, _journal, _story, Replay));
+            var stem = Path.Join(PrivateFiles.CreateFolder(folder), name);
+            var logs = _failure.Run.Logs.Select(static it => $"{it.Output.Text}\n");
+            PrivateFiles.WriteText($"{stem}.log", string.Concat(logs));
+            PrivateFiles.WriteText(
+                $"{stem}.html", FailurePage.Write(_failure, _journal, _story, Replay, secrets));
             Page = $"{stem}.html";
-            using var json = File.Create($"{stem}.json");
-            _failure.ToTranscript().WithTimeline(_journal.Entries.Select(static it => $"{it}")).Write(json);
+            using var json = PrivateFiles.Create($"{stem}.json");
+            List<string> timeline = [.. _journal.Entries.Select(static it => $"{it}")];
+            (_failure.ToTranscript(secrets) with { Timeline = timeline }).Write(json);
             TranscriptPath = json.Name;
             return null;
         }

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Linq;
 using System.Xml;
 using System.Xml.Linq;
+using Testbed.Net;
 using Testbed.Testing.Common;
 using Testbed.Testing.Processes.Search;
 using Testbed.Testing.Processes.Verdicts;
@@ -15,7 +16,22 @@ namespace Testbed.Runner.Commands.Test;
 /// </summary>
 internal static class JUnitReport
 {
-    public static XDocument Of(IReadOnlyList<TestReport> reports)
+    public static void Save(IReadOnlyList<TestReport> reports, string path, SecretFilter secrets)
+    {
+        var document = Of(reports);
+        foreach (var text in document.DescendantNodes().OfType<XText>())
+        {
+            text.Value = secrets.Hide(text.Value);
+        }
+        foreach (var message in document.Descendants().Attributes("message"))
+        {
+            message.Value = secrets.Hide(message.Value);
+        }
+        using var file = PrivateFiles.CreateText(path);    // some readers refuse a byte order mark
+        document.Save(file);
+    }
+
+    private static XDocument Of(IReadOnlyList<TestReport> reports)
     {
         var cases = reports.SelectMany(CasesOf).ToList();
         var suite = new XElement(

@@ -40,7 +40,7 @@ public sealed record TestClusterOptions
 
     /// <summary>
     /// The name under which containers reach this machine, such as host.docker.internal. The brokers and the
-    /// registry then get second ports, which are open on all of the machine's networks.
+    /// registry then get second ports, at the address that this name stands for.
     /// </summary>
     public string? ContainerHost { get; init; }
 

@@ -7,12 +7,12 @@ namespace Testbed.Testing;
 
 /// <summary>The reserved ports of one broker, which stay the same after a restart.</summary>
 /// <param name="clientPort">0 for a free port.</param>
-/// <param name="hasContainers">Whether clients in containers need a port too.</param>
-internal sealed class BrokerPorts(int clientPort, bool hasContainers) : IDisposable
+/// <param name="forContainers">The address of a second port for clients in containers, or null.</param>
+internal sealed class BrokerPorts(int clientPort, IPAddress? forContainers) : IDisposable
 {
     /// <summary>The ports of the proxies: first for this machine, then for containers.</summary>
     public IReadOnlyList<PortReservation> Clients { get; } =
-        hasContainers ? [Reserve(clientPort), new(0, IPAddress.Any)] : [Reserve(clientPort)];
+        forContainers is null ? [Reserve(clientPort)] : [Reserve(clientPort), new(0, forContainers)];
 
     public PortReservation Peer { get; } = new();
 

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Net;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -18,6 +19,9 @@ internal sealed class BrokerSet(TestClusterOptions options) : IAsyncDisposable
 
     /// <summary>The folder that has one log directory for each broker.</summary>
     public string Folder { get; } = Directory.CreateTempSubdirectory("testbed-cluster-").FullName;
+
+    /// <summary>The address of the ports for containers; null without a ContainerHost.</summary>
+    public IPAddress? ForContainers { get; private set; }
 
     public BrokerIds Ids => new(options.FirstBrokerId, options.Brokers);
 
@@ -48,11 +52,11 @@ internal sealed class BrokerSet(TestClusterOptions options) : IAsyncDisposable
 
     public Task Start(TestSettings settings, ProxyOptions proxies, ClusterWiring wiring)
     {
+        ForContainers = options.ContainerHost is { } host ? ContainerAddress.Of(host) : null;
         for (var index = 0; index < options.Brokers; index++)
         {
             var id = options.FirstBrokerId + index;
-            var ports =
-                new BrokerPorts(options.Ports.ElementAtOrDefault(index), options.ContainerHost is not null);
+            var ports = new BrokerPorts(options.Ports.ElementAtOrDefault(index), ForContainers);
             _all.Add(new TestBroker(id, Path.Combine(Folder, $"{id}"), ports, proxies, wiring));
         }
         var controllers = _all.Take(ControllersMax).ToList();

@@ -6,6 +6,7 @@ using System.Text;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Net;
 using Testbed.Wire;
 
 namespace Testbed.Testing;
@@ -58,7 +59,7 @@ internal sealed class ClusterReport(BrokerSet brokers, TestAdmin admin, ProxyOpt
 
     private static void Copy(DirectoryInfo from, string to)
     {
-        Directory.CreateDirectory(to);
+        PrivateFiles.CreateFolder(to);
         foreach (var entry in from.GetFileSystemInfos())
         {
             try
@@ -71,7 +72,7 @@ internal sealed class ClusterReport(BrokerSet brokers, TestAdmin admin, ProxyOpt
                 {
                     const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
                     using var source = File.Open(entry.FullName, FileMode.Open, FileAccess.Read, Shared);
-                    using var target = File.Create(Path.Combine(to, entry.Name));
+                    using var target = PrivateFiles.Create(Path.Combine(to, entry.Name));
                     source.CopyTo(target);
                 }
             }

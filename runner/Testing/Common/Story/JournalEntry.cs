@@ -73,12 +73,14 @@ internal sealed class JournalEntry(Instant time, int node, EntryKind kind, strin
 /// <summary>Trace event: the journal has a new entry.</summary>
 internal readonly record struct JournalNoted(int Number, string Words) : ITraceEvent
 {
+    public SecretFilter? Secrets { get; init; }
+
     public string Name => "story-line";
 
     public void Describe(ITraceFields fields)
     {
         fields.Add("number", Number);
-        fields.Add("words", Words);
+        fields.Add("words", Secrets?.Hide(Words) ?? Words);
     }
 }
 

@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Testing.Common;
-using Testbed.Testing.Processes.Setup;
 
 namespace Testbed.Testing.Processes.Comparisons;
 
@@ -67,7 +66,7 @@ internal sealed record RecordLabels
     }
 
     private static Dictionary<string, string> ValuesOf(IEnumerable<ComparedField> fields) => fields
-        .Where(static field => !Patterns.IsSecretName(field.Path))
+        .Where(static field => !SecretNames.IsSecret(field.Path))
         .DistinctBy(static field => field.Path)
         .ToDictionary(static field => field.Path, static field => field.Value);
 

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Operations.Text;
@@ -12,6 +13,7 @@ namespace Testbed.Testing.Processes.Launchers;
 internal static class EngineWrapper
 {
     public const string Handles = "*.container";
+    public const string VariablesFile = "variables";
 
     private const string Functions = """
         quote() {
@@ -110,9 +112,10 @@ internal static class EngineWrapper
     /// <param name="sharedFolder">Is mounted at its own path.</param>
     public static string Script(string engine, Dictionary<string, string> variables, string sharedFolder)
     {
-        var flags = variables.Where(static it => it.Key != "PATH")
+        var flags = variables.Where(static it => it.Key != "PATH" && !IsInFile(it))
             .Select(static it => ShellWord.Of(IsInherited(it.Key) ? it.Key : $"{it.Key}={it.Value}"))
-            .Select(static it => $"--env={it}");
+            .Select(static it => $"--env={it}")
+            .Concat(variables.Any(IsInFile) ? [$"--env-file=\"$folder\"/{VariablesFile}"] : []);
         return $$"""
             #!/bin/sh
             engine={{ShellWord.Of(engine)}} shared={{ShellWord.Of(sharedFolder)}} folder=${0%/*}
@@ -126,6 +129,14 @@ internal static class EngineWrapper
 
             """.ReplaceLineEndings("\n");
     }
+
+    /// <summary>Returns the content of <see cref="VariablesFile"/>, which lies beside the script.</summary>
+    public static string FileOf(Dictionary<string, string> variables) =>
+        string.Concat(variables.Where(IsInFile).Select(static it => $"{it.Key}={it.Value}\n"));
+
+    /// <summary>Such a file cannot hold a line break.</summary>
+    private static bool IsInFile(KeyValuePair<string, string> variable) =>
+        !IsInherited(variable.Key) && !variable.Value.AsSpan().ContainsAny('\r', '\n');
 
     /// <summary>
     /// An inherited value does not show in the list of processes. But a shell drops names with dots, and this

@@ -4,13 +4,14 @@ using System.IO;
 using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
+using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Testing.Common;
 
 namespace Testbed.Testing.Processes.Launchers;
 
 /// <summary>Keeps the end of the output of a service's processes. Thread-safe.</summary>
-internal sealed class OutputTail
+internal sealed class OutputTail(SecretFilter secrets)
 {
     private const int KeptBytes = 256 * 1024;
     private const int LineLengthMax = 300;
@@ -28,27 +29,30 @@ internal sealed class OutputTail
     /// <summary>Once this is true, output is dropped. The end of a run would only add noise.</summary>
     public bool IsClosed { get; set; }
 
-    /// <summary>The kept output, without a line that lacks its beginning.</summary>
+    /// <summary>The kept output, without secrets, colours, or a line that lacks its beginning.</summary>
     public string Text
     {
         get
         {
+            string text;
             lock (_ring)
             {
                 var end = (int)(_count % KeptBytes);
-                var text = Encoding.UTF8.GetString(
+                text = Encoding.UTF8.GetString(
                     _count < KeptBytes ? _ring[..end] : [.. _ring[end..], .. _ring[..end]]);
-                return _count < KeptBytes ? text : text[(text.IndexOf('\n') + 1)..];
+                text = _count < KeptBytes ? text : text[(text.IndexOf('\n') + 1)..];
             }
+            return secrets.HideInLog(Colour.Replace(text, ""));
         }
     }
 
-    /// <summary>Returns the last lines that are not blank, shortened and without colours.</summary>
+    public bool IsEmpty => Volatile.Read(ref _count) == 0;
+
+    /// <summary>Returns the last lines that are not blank, shortened.</summary>
     public List<string> Last(int count) =>
     [
         .. Text.Split('\n').Where(static it => !string.IsNullOrWhiteSpace(it)).TakeLast(count)
-            .Select(static it => Colour.Replace(it.TrimEnd(), ""))
-            .Select(static it => CallWords.Short(it, LineLengthMax)),
+            .Select(static it => CallWords.Short(it.TrimEnd(), LineLengthMax)),
     ];
 
     public void Write(string line) => Write(Encoding.UTF8.GetBytes($"{line}\n"));

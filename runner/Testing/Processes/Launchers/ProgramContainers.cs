@@ -66,6 +66,8 @@ internal sealed class ProgramContainers
             return null;
         }
         var containers = new ProgramContainers(program, variables, path);
+        File.WriteAllText(
+            Path.Join(containers._folder, EngineWrapper.VariablesFile), EngineWrapper.FileOf(variables));
         foreach (var engine in engines.Select(Path.GetFullPath))
         {
             var wrapper = Path.Join(containers._folder, Path.GetFileName(engine));

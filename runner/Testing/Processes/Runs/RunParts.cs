@@ -13,7 +13,9 @@ namespace Testbed.Testing.Processes.Runs;
 /// <summary>Connects the parts of one run, and ends them.</summary>
 internal sealed class RunParts : IAsyncDisposable
 {
-    private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("testbed-run-");
+    // A container's user must be able to write {dir}. Its parent keeps the machine's other users out.
+    private readonly DirectoryInfo _parent = Directory.CreateTempSubdirectory("testbed-run-");
+    private readonly DirectoryInfo _root;
     private readonly string _dumpPath = Path.GetTempFileName();
     private readonly GroupSessions _sessions;
     private readonly RunServers _servers;
@@ -25,6 +27,7 @@ internal sealed class RunParts : IAsyncDisposable
     {
         var isBaseline = terms.Purpose == RunPurpose.Baseline;
         Context = context;
+        _root = _parent.CreateSubdirectory("dir");
         _sessions = new GroupSessions(context, hasSecondFault: one.Faults.Count > 1);
         _servers = new RunServers(context);
         Instances = new ServiceInstances(context, _sessions, _root.FullName, isBaseline);
@@ -109,7 +112,7 @@ internal sealed class RunParts : IAsyncDisposable
         try
         {
             File.Delete(_dumpPath);
-            _root.Delete(recursive: true);
+            _parent.Delete(recursive: true);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

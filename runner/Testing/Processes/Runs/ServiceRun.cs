@@ -283,6 +283,8 @@ internal sealed class ServiceRun(TestOptions options, ServiceProfile profile, Ru
             read[item.Place ?? ""] = await item.Decode(Parts.Decoder);
         }
         items.ForEach(it => it.Record ??= it.Place is { } place ? read.GetValueOrDefault(place) : null);
+        options.Secrets.AddRun(record);
+        options.Secrets.AddRecords(items.Select(static it => it.Record).OfType<ComparedRecord>());
         var repeats = IsBaseline ? SetupHints.OfResponses(options, events) : [];
         return new(record, verdict, record.OutputOf(profile.Settings), events)
         {

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Foundation;
@@ -27,10 +28,13 @@ internal static class ShellHook
         RunContext context, string flag, string line, string? outputPath = null)
     {
         Invariant.Assert(!context.IsInHook);
-        var (log, limitMs) = (new OutputTail(), Math.Max(context.Options.TimeoutMs, TimeMinMs));
-        var words = GuardedProcess.InShell(Redirected(context.Variables.Fill(line, seat: null), outputPath));
+        var log = new OutputTail(context.Options.Secrets);
+        var limitMs = Math.Max(context.Options.TimeoutMs, TimeMinMs);
+        var filled = context.Variables.Fill(GuardedProcess.InShell(Redirected(line, outputPath)), seat: null);
+        var variables = context.Variables.EnvironmentOf(seat: null);
+        var words = OperatingSystem.IsWindows() ? filled : OutOfSight(filled[^1], variables);
         context.IsInHook = true;
-        using var process = new GuardedProcess(words, context.Variables.EnvironmentOf(seat: null));
+        using var process = new GuardedProcess(words, variables);
         var output = log.Follow(process);
         await Task.WhenAny(process.Exited, context.Delay(limitMs));
         context.IsInHook = false;
@@ -53,6 +57,13 @@ internal static class ShellHook
         {
             throw CommandException.NothingRun(failure.Summary, failure.Details);
         }
+    }
+
+    /// <summary>The line may have a password, and each user of the machine can read command lines.</summary>
+    private static string[] OutOfSight(string line, Dictionary<string, string> variables)
+    {
+        variables["TESTBED_HOOK"] = line;
+        return GuardedProcess.InShell("eval \"unset TESTBED_HOOK; $TESTBED_HOOK\"");
     }
 
     private static string Redirected(string line, string? path) => path switch

@@ -5,6 +5,7 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Net;
 using Testbed.Testing.Common;
 using Testbed.Testing.Processes.Comparisons;
 using Testbed.Testing.Processes.Runs;
@@ -112,8 +113,8 @@ internal sealed class RunStarter(TestOptions options, CancellationToken stop)
         if (Environment.GetEnvironmentVariable(TranscriptsVariable) is [_, ..] folder)
         {
             var name = $"{options.Name}-{DateTime.UtcNow:HHmmss.ffffff}-{CallWords.Name(verdict.Kind)}.json";
-            using var file = File.Create(Path.Join(Directory.CreateDirectory(folder).FullName, name));
-            Transcript.Of(profile, run, verdict).Write(file);
+            using var file = PrivateFiles.Create(Path.Join(PrivateFiles.CreateFolder(folder), name));
+            Transcript.Of(profile, run, verdict, options.Secrets).Write(file);
         }
     }
 

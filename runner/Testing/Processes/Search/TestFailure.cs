@@ -1,3 +1,4 @@
+using Testbed.Testing.Common;
 using Testbed.Testing.Processes.Comparisons;
 using Testbed.Testing.Processes.Reports;
 using Testbed.Testing.Processes.Runs;
@@ -79,9 +80,9 @@ internal sealed record TestFailure(RunResult Run, RunResult Baseline, ServicePro
     }
 
     /// <summary>Returns the data from which the verdict follows.</summary>
-    public Transcript ToTranscript()
+    public Transcript ToTranscript(SecretFilter secrets)
     {
         var isOfBaselines = Run.Record.Terms.Purpose == RunPurpose.Baseline;
-        return Transcript.Of(Profile, isOfBaselines ? null : Run.Record, Run.Verdict);
+        return Transcript.Of(Profile, isOfBaselines ? null : Run.Record, Run.Verdict, secrets);
     }
 }

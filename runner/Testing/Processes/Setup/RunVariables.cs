@@ -4,6 +4,7 @@ using System.Linq;
 using System.Text.RegularExpressions;
 using System.Threading;
 using Testbed.Foundation;
+using Testbed.Testing.Common;
 
 namespace Testbed.Testing.Processes.Setup;
 
@@ -29,9 +30,9 @@ internal sealed class RunVariables(TestOptions options)
 
     private static readonly string[] PortVariables = ["PORT", "SERVER_PORT", "ASPNETCORE_HTTP_PORTS"];
 
-    /// <summary>It leaves out ${port}, which is a variable of a shell.</summary>
-    private static readonly Regex PortPlaceholder =
-        new(@"(?<!\$)\{port\}", RegexOptions.None, Timeout.InfiniteTimeSpan);
+    /// <summary>It leaves out ${name}, which is a variable of a shell.</summary>
+    private static readonly Regex Placeholder =
+        new(@"(?<!\$)\{(?<name>[^{}\s]+)\}", RegexOptions.ExplicitCapture, Timeout.InfiniteTimeSpan);
 
     private readonly Dictionary<string, string> _values = [];
 
@@ -63,16 +64,14 @@ internal sealed class RunVariables(TestOptions options)
     /// <summary>
     /// Replaces the known placeholders. Other braces stay, because they may be JSON or shell.
     /// </summary>
-    /// <param name="text">A command, a word of it, or the value of a variable.</param>
+    /// <param name="text">A word of a command, a URL, or the value of a variable.</param>
     /// <param name="seat">The process that gets the text; null for the command of a flag.</param>
-    public string Fill(string text, ProcessSeat? seat)
-    {
-        foreach (var (name, value) in With(seat))
-        {
-            text = text.Replace($"{{{name}}}", value, StringComparison.Ordinal);
-        }
-        return PortPlaceholder.Replace(text, $"{seat?.Port ?? FirstPort}");
-    }
+    public string Fill(string text, ProcessSeat? seat) =>
+        Placeholder.Replace(text, found => ValueOf(found, seat) ?? found.Value);
+
+    /// <summary>Fills a program's arguments. In the command of a shell, each value stays one word.</summary>
+    public string[] Fill(IReadOnlyList<string> words, ProcessSeat? seat) =>
+        [.. words.Select((word, at) => ShellLine.IsAt(words, at) ? FillLine(word, seat) : Fill(word, seat))];
 
     public Dictionary<string, string> EnvironmentOf(ProcessSeat? seat)
     {
@@ -93,13 +92,23 @@ internal sealed class RunVariables(TestOptions options)
         return variables;
     }
 
+    private string FillLine(string line, ProcessSeat? seat) => Placeholder.Replace(
+        line, found =>
+            ValueOf(found, seat) is { } value ? ShellLine.Value(line, found.Index, value) : found.Value);
+
+    private string? ValueOf(Match placeholder, ProcessSeat? seat) => placeholder.Groups["name"].Value switch
+    {
+        "port" => $"{seat?.Port ?? FirstPort}",
+        var name => With(seat).FirstOrDefault(it => it.Key == name).Value,
+    };
+
     /// <summary>A program keeps its own port unless the test or another program must find it.</summary>
     private bool NamesPort(ProcessSeat? seat)
     {
         var targets = options.Posts.Select(static it => it.Target).ToList();
         if (seat is not { Program: > 1 })
         {
-            return targets.Exists(static it => it.StartsWith('/') || PortPlaceholder.IsMatch(it));
+            return targets.Exists(static it => it.StartsWith('/') || it.Contains("{port}"));
         }
         return options.Programs.SelectMany(static it => it.Command)
             .Concat(options.Variables.Select(static it => it.Value))

@@ -24,6 +24,9 @@ internal sealed record TestOptions
 
     public required IReadOnlyList<TestInput> Inputs { get; init; }
 
+    /// <summary>Has the secrets of the flags and inputs. Each run adds those of its records.</summary>
+    public SecretFilter Secrets { get; init; } = new();
+
     public IReadOnlyList<PostInput> Posts { get; init; } = [];
 
     /// <summary>The headers of each request of --post.</summary>

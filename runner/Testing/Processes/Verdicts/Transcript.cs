@@ -5,6 +5,7 @@ using System.Linq;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Testbed.Testing.Common;
 using Testbed.Testing.Processes.Setup;
 
 namespace Testbed.Testing.Processes.Verdicts;
@@ -43,40 +44,40 @@ internal sealed record Transcript
 
     public IReadOnlyList<RunRecord> Baselines { get; init; } = [];
 
-    private SecretFilter? Secrets { get; init; }
+    private SecretFilter Secrets { get; init; } = new();
 
     /// <summary>Leaves out passwords and tokens.</summary>
     /// <param name="profile">The profile by which the run was judged.</param>
     /// <param name="run">Null for the verdict of the profile's last two baselines.</param>
     /// <param name="verdict">That verdict.</param>
-    public static Transcript Of(ServiceProfile profile, RunRecord? run, Verdict verdict)
+    /// <param name="secrets">The filter of the test.</param>
+    public static Transcript Of(ServiceProfile profile, RunRecord? run, Verdict verdict, SecretFilter secrets)
     {
         var baselines = profile.Baselines.Select(static baseline => baseline.Record)
             .Where(baseline => baseline.Case.Inputs == run?.Case.Inputs && run is not null)
             .Distinct()
             .ToList();
         var pairs = profile.Comparisons.SelectMany(static pair => new[] { pair.First, pair.Second });
-        var secrets = new SecretFilter([.. baselines, .. pairs, .. new[] { run }.OfType<RunRecord>()]);
+        baselines.Concat(pairs).Append(run).OfType<RunRecord>().ToList().ForEach(secrets.AddRun);
         return new()
         {
-            Verdict = SavedVerdict.Of(verdict) with { Message = secrets.Hide(verdict.Finding?.Message) },
+            Verdict = SavedVerdict.Of(verdict),
             Facts = profile.Facts,
             Settings = profile.Settings,
             Behavior = profile.Behavior,
-            Run = run is null ? null : secrets.Hide(run),
+            Run = run is null ? null : secrets.HideInRun(run),
             Comparisons = profile.Comparisons.ConvertAll(
-                pair => new BaselinePair(secrets.Hide(pair.First), secrets.Hide(pair.Second))),
-            Baselines = baselines.ConvertAll(secrets.Hide),
+                pair => new BaselinePair(secrets.HideInRun(pair.First), secrets.HideInRun(pair.Second))),
+            Baselines = baselines.ConvertAll(secrets.HideInRun),
             Secrets = secrets,
         };
     }
 
     public static Transcript Read(Stream json) => JsonSerializer.Deserialize<Transcript>(json, Style)!;
 
-    public Transcript WithTimeline(IEnumerable<string> lines) =>
-        this with { Timeline = [.. lines.Select(line => Secrets?.Hide(line) ?? line)] };
-
-    public void Write(Stream json) => JsonSerializer.Serialize(json, this, Style);
+    public void Write(Stream json) =>
+        JsonSerializer.Serialize(
+            json, Secrets.HideInJson(JsonSerializer.SerializeToNode(this, Style)), Style);
 
     /// <summary>Learns the profile again from the saved baselines, and judges the saved run by it.</summary>
     public Verdict Judge()

@@ -1,4 +1,5 @@
 using System;
+using System.Text;
 using Confluent.Kafka;
 using Testbed.Testing.Common;
 
@@ -11,6 +12,11 @@ internal static class KafkaWords
         PartSet parts, string topic, Message<TKey, TValue>? typed, Message<byte[], byte[]> raw)
     {
         var known = KnownSchemas.Of(parts);
+        var secrets = parts.Get<SecretFilter>();
+        foreach (var header in raw.Headers ?? [])
+        {
+            secrets.AddValue(header.Key, Encoding.UTF8.GetString(header.GetValueBytes() ?? []));
+        }
         var value = Part(typed is null ? null : typed.Value, raw.Value, MessageComponentType.Value);
         return raw.Key is null || typeof(TKey) == typeof(Ignore)
             ? value
@@ -26,8 +32,10 @@ internal static class KafkaWords
             }
             if (known.TryDecode(bytes, new(kind, topic, raw.Headers)) is { } json)
             {
+                secrets.AddText(json);
                 return CallWords.Short(json);
             }
+            secrets.AddStart(bytes);
             var stored = CallWords.Data(null, WithoutSchema(bytes));
             return usual is null ? stored : OfOwnSerializer(CallWords.Data(part, usual), stored);
         }

@@ -11,7 +11,8 @@ using Testbed.Testing.Common;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>Writes down the calls, rebalances and faults of a run in plain words, and counts them.</summary>
-internal sealed class RunJournal(World world, Plan plan, IReadOnlyList<IRunService> services) : IOracle
+internal sealed class RunJournal(
+    World world, Plan plan, IReadOnlyList<IRunService> services, SecretFilter secrets) : IOracle
 {
     private const int EntriesMax = 50_000;    // beyond this, the older half of the calls is dropped
     private const int ExceptionLengthMax = 200;
@@ -78,6 +79,10 @@ internal sealed class RunJournal(World world, Plan plan, IReadOnlyList<IRunServi
         if (call.Kind != ServiceCallKind.NextConsume && !isPlainCommand)
         {
             var kind = call.Kind == ServiceCallKind.Consume ? EntryKind.Read : EntryKind.Call;
+            if (call.Kind is ServiceCallKind.Http or ServiceCallKind.HttpServe)
+            {
+                secrets.AddStart(call.Body);
+            }
             call.Entry = Add(call.Node, kind, $"{call.Host.Name} {call.Words}", call.Cause);
             (call.Entry.Action, call.Entry.Result) = (call.Words, null);
             call.Entry.Values = call.Access?.Values ?? "";
@@ -233,7 +238,7 @@ internal sealed class RunJournal(World world, Plan plan, IReadOnlyList<IRunServi
             _entries.InsertRange(0, faults);
         }
         _entries.Add(new JournalEntry(Now, node, kind, words) { Number = ++_count, Cause = cause });
-        world.Trace.Remark(new NodeId(node), new JournalNoted(_count, words));
+        world.Trace.Remark(new NodeId(node), new JournalNoted(_count, words) { Secrets = secrets });
         return _entries[^1];
     }
 }

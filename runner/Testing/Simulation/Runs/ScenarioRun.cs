@@ -9,6 +9,7 @@ using Testbed.Sim.Exploring;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Recording;
 using Testbed.Sim.Runs;
+using Testbed.Testing.Common;
 
 namespace Testbed.Testing.Simulation;
 
@@ -39,12 +40,13 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
         ChecksBrokers = checksBrokers;
         (_test, _machineCount) = (test, plan.Scenario!.Machines);
         _shufflesTasks = plan.Scenario.ShufflesTasks;
-        _log = new RunLog(World);
+        _log = new RunLog(World, Secrets);
         Cluster = new RunCluster(_stage);
-        Journal = new RunJournal(World, plan, _services);
+        Journal = new RunJournal(World, plan, _services, Secrets);
         Aimed = new AimedFaults(World, plan, Journal, _services);
         Holds = new ThreadHolds(plan);
         Work = new CallWork(World, Aimed.Failing, _services);
+        Parts.Add(Secrets);
         Parts.Add(new HttpRoutes(World, _services));
         Parts.Add(new SimulatedRegistry(Cluster, NewRegistryHost));
         World.Trace.AddOracle(Journal);
@@ -72,6 +74,9 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
     public RunCluster Cluster { get; }
 
     public PartSet Parts { get; } = new();
+
+    /// <summary>Has the secrets of the programs' options and of the records so far.</summary>
+    public SecretFilter Secrets { get; } = new();
 
     public IReadOnlyList<SimulatedService> Services => _services;
 
@@ -312,12 +317,17 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
         if (Scheduler.CanBlame())
         {
             Error = error;
-            World.Fail(
-                new BrokenPromise(promise, $"{culprit} threw {error.GetType().Name}: {error.Message}"), node);
+            var words = $"{culprit} threw {error.GetType().Name}: {Secrets.Hide(error.Message)}";
+            World.Fail(new BrokenPromise(promise, words), node);
         }
     }
 
-    public ToldRun Tell() => ScenarioStory.Tell(this);
+    public ToldRun Tell()
+    {
+        var told = ScenarioStory.Tell(this);
+        var lines = told.Lines.Select(line => line with { Text = Secrets.Hide(line.Text) });
+        return told with { Lines = [.. lines], Filter = Secrets.HideInJson };
+    }
 
     private ProcessHost NewRegistryHost(SimNode node)
     {

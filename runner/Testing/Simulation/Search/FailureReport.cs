@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
+using System.Text.Json.Nodes;
 using Confluent.Kafka;
 using Testbed.Sim.Plans;
 using Testbed.Testing.Common;
@@ -18,9 +19,16 @@ internal sealed class FailureReport(ClusterScenario scenario, Trial failed)
     {
         var (one, plan, run) = failed;
         var path = Path.GetFullPath(Path.Combine("failures", $"{scenario.Name}-{one.Seed}.json"));
+        var inputs = scenario.Inputs.Describe(one.Seed, one.Inputs).ToList();
+        var secrets = run.Secrets;
+        secrets.AddEnvironment();
+        inputs.ForEach(secrets.AddText);
+        _settings.BrokerSettings.ToList().ForEach(setting => secrets.AddValue(setting.Key, setting.Value));
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        var saved = plan with { Outcome = PlanOutcome.Of(run.World, "the test") };
+        var json = PlanText.Write(saved);
         File.WriteAllText(
-            path, PlanText.Write(plan with { Outcome = PlanOutcome.Of(run.World, "the test") }));
+            path, secrets.Hide(json) == json ? json : $"{secrets.HideInJson(JsonNode.Parse(json))}");
         string[] facts =
         [
             CallWords.Count(plan.Nodes.Count, "broker"),
@@ -56,17 +64,18 @@ internal sealed class FailureReport(ClusterScenario scenario, Trial failed)
             text.Append("When: ").Append(entry.Condition).Append("\nCure: ").Append(entry.Cure).Append('\n');
         }
         text.AppendSection("What happened", ScenarioStory.Of(run).Lines.Select(static line => $"{line}"));
-        text.AppendSection("Inputs", scenario.Inputs.Describe(one.Seed, one.Inputs));
+        text.AppendSection("Inputs", inputs);
         text.AppendSection("Last log lines", run.Lines);
         var unset = SetUpFields.Warnings(run.Parts, run.World.Violation!.Promise.Words);
         text.AppendSection("Warning", warnings.Concat(unset));
-        var replay = scenario.UsesXunit
-            ? $"[ClusterProperty({KeptSettings()}Replay = \"{one}\")]"
-            : $"Add Replay = \"{one}\" to the Settings of the ClusterScenario.";
+        var kept = KeptSettings();
+        var replay = !scenario.UsesXunit ? $"Add Replay = \"{one}\" to the Settings of the ClusterScenario."
+            : secrets.Hide(kept) != kept ? $"Add Replay = \"{one}\" to the test's ClusterProperty."
+            : $"[ClusterProperty({kept}Replay = \"{one}\")]";
         text.AppendSection("Repeat it", [replay]);
         text.AppendSection("See its timeline",
             [$"testbed sim show \"{path}\" --assembly \"{scenario.AssemblyPath}\""]);
-        return text.ToString();
+        return secrets.Hide(text.ToString());
     }
 
     private string AdviceOn(ThreadHold hold)

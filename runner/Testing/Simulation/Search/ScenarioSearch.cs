@@ -37,6 +37,7 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
     private readonly RaceSearch _races = new(scenario, strategy);
     private readonly RiskSearch _risks = new(scenario);
     private readonly CommitHabits _commits = new();
+    private SecretFilter _secrets = new();    // of the latest run
     private RunSchedule? _schedule;    // null in a replay
     private int _runCount;
     private long _ticks;
@@ -66,7 +67,7 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
         }
         _warnings.AddRange(_lagWarnings.Select(one => one.Value + _commits.AdviceOn(one.Key)));
         _warnings.AddRange(_commits.Warnings());
-        return line + string.Concat(_warnings.Select(static warning => $"\nWarning: {warning}"));
+        return _secrets.Hide(line + string.Concat(_warnings.Select(static it => $"\nWarning: {it}")));
     }
 
     /// <summary>Returns null if all runs pass, or if the search must begin again with one job.</summary>
@@ -233,6 +234,7 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
         _risks.Learn(tried);
         _commits.Learn(tried);
         Hashes.Add(tried.Hash);
+        _secrets = tried.Run.Secrets;
         Tally.Add(tried.Run.Journal.Tally);
         if (_lagCheckCount < LagChecksMax || number == _settings.MaxTest - 1)
         {
@@ -354,7 +356,10 @@ internal sealed class ScenarioSearch(ClusterScenario scenario, IEnumerator<IEven
             _warnings.AddRange(run.Journal.Tally.Names.Warnings());
         }
         var text = new FailureReport(scenario, failure.Trial).Write(headline, _warnings);
-        return new ClusterPropertyException(text, run.Error);
+        // A test runner prints the cause too, and the message of an exception cannot be changed.
+        var cause = run.Secrets.Hide(run.Error?.ToString());
+        return new ClusterPropertyException(
+            text, cause == run.Error?.ToString() ? run.Error : new ClusterPropertyException(cause!, null));
     }
 }
 

@@ -1,11 +1,12 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Sim;
+using Testbed.Testing.Common;
 
 namespace Testbed.Testing.Simulation;
 
 /// <summary>Puts the log lines of the services into the trace, and keeps the last ones.</summary>
-internal sealed class RunLog(World world)
+internal sealed class RunLog(World world, SecretFilter secrets)
 {
     private const int LinesKept = 15;
 
@@ -18,6 +19,7 @@ internal sealed class RunLog(World world)
 
     public void Add(ServiceProcess process, string line)
     {
+        line = secrets.HideInLog(line);
         if (process.Entry is null && IsHashed)
         {
             process.Shard.Trace.Emit(new ServiceLogged(process.Name, line));

@@ -28,7 +28,7 @@ export interface ClusterOptions {
   tls?: boolean;
   /**
    * The name under which containers reach this machine, such as host.docker.internal. The brokers and the
-   * registry then get second ports, which are open on all of the machine's networks.
+   * registry then get second ports, at the address that this name stands for.
    */
   containerHost?: string;
   /** A Metadata request that creates a topic waits for it, so KafkaJS can subscribe before it exists. */

@@ -14,7 +14,8 @@ export interface ClusterProcess {
 /** Starts the command, and waits for its addresses. */
 export async function startProcess(flags: readonly string[]): Promise<ClusterProcess> {
   // Windows would kill an attached process with its parent, before it has deleted its data.
-  const child = spawn(programPath(), ['test-cluster', '--while-input', ...flags], {
+  const child = spawn(programPath(), ['test-cluster', '--while-input', '--flags-in-environment'], {
+    env: { ...process.env, TESTBED_CLUSTER_FLAGS: flags.join('\x1f') }, // they may have passwords
     detached: true,
     windowsHide: true,
   });

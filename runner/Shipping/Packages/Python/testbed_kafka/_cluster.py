@@ -29,7 +29,7 @@ class Cluster:
         users: The names and passwords for SASL. By default there is "test", with a generated password.
         tls: Clients must use TLS. The certificate and its authority are generated.
         container_host: The name under which containers reach this machine. The brokers and the registry
-            then get second ports, which are open on all of the machine's networks.
+            then get second ports, at the address that this name stands for.
         sync_topic_creation: A Metadata request that creates a topic waits until the topic exists.
         clean_each_test: `begin_test` does a `clean`.
         keep_data: `report` copies the brokers' files to a folder that stays.

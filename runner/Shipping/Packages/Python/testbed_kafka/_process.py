@@ -17,10 +17,11 @@ class ClusterProcess:
     """Starts the command, and waits for its addresses."""
 
     def __init__(self, flags: list[str]) -> None:
-        command = [program_path(), "test-cluster", "--while-input", *flags]
+        command = [program_path(), "test-cluster", "--while-input", "--flags-in-environment"]
+        variables = {**os.environ, "TESTBED_CLUSTER_FLAGS": "\x1f".join(flags)}  # they may have passwords
         pipe = subprocess.PIPE
         try:
-            self._process = subprocess.Popen(command, stdin=pipe, stdout=pipe, stderr=pipe)
+            self._process = subprocess.Popen(command, stdin=pipe, stdout=pipe, stderr=pipe, env=variables)
         except OSError as error:
             raise ClusterError(cannot_run(error)) from error
         assert self._process.stdout is not None

@@ -1,6 +1,7 @@
 """The pytest plugin with the fixture `testbed`."""
 
 from collections.abc import Generator, Iterator
+from contextlib import suppress
 from typing import Any
 
 import pytest
@@ -8,6 +9,8 @@ import pytest
 from . import Cluster, ClusterError
 
 _running = pytest.StashKey[Cluster]()
+_request = pytest.StashKey[pytest.FixtureRequest]()
+_used = pytest.StashKey[list[Cluster]]()  # by the test before
 
 _NUMBERS = {
     "brokers": (1, "number of Testbed's brokers; three survive a killed one"),
@@ -70,15 +73,24 @@ def testbed(pytestconfig: pytest.Config) -> Iterator[Cluster]:
 
 @pytest.fixture(autouse=True)
 def _begin_testbed_test(request: pytest.FixtureRequest) -> None:
-    """Runs after the fixtures of wider scopes, and before the test's own ones, whose records so stay."""
-    for cluster in _clusters_of(request.node):
-        cluster.begin_test()
+    """Runs after the fixtures of wider scopes, and before the test's own ones, whose records so stay.
+
+    A test may ask for a cluster later, with getfixturevalue. So those of the test before begin anew too.
+    """
+    earlier = request.config.stash.get(_used, [])
+    request.config.stash[_used] = []
+    for cluster in dict.fromkeys([*_clusters_of(request.node), *earlier]):
+        if not cluster.is_closed:
+            cluster.begin_test()
+    request.node.stash[_request] = request
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     """Adds the brokers' view to the report of a failed test."""
     report: pytest.TestReport = (yield).get_result()
+    if report.when != "teardown" and _request in item.stash:
+        item.config.stash[_used] = _clusters_of(item)
     if report.failed and report.when != "teardown":
         for cluster in _clusters_of(item):
             _add_section(report, cluster)
@@ -102,7 +114,11 @@ def _setting(config: pytest.Config, name: str) -> object:
 
 def _clusters_of(item: pytest.Item) -> list[Cluster]:
     """Returns the running clusters among the test's fixtures, which include those of its fixtures."""
-    values = (getattr(item, "funcargs", None) or {}).values()
+    values = [*(getattr(item, "funcargs", None) or {}).values()]
+    if request := item.stash.get(_request, None):
+        for name in sorted(set(request.fixturenames) - set(getattr(item, "fixturenames", []))):
+            with suppress(Exception):  # the test has seen that fixture fail already
+                values.append(request.getfixturevalue(name))
     return list({value: None for value in values if isinstance(value, Cluster) and not value.is_closed})
 
 

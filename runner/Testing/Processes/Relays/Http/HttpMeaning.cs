@@ -33,10 +33,6 @@ internal static class HttpMeaning
         @"^(?!.*(\b|\\n)mutation\b).*?""query""\s*:\s*""(\s|\\[nrt])*"
             + @"(query\b[^""]*\{|fragment\s|\{(\s|\\[nrt])*\w)");
 
-    private static readonly Regex Secret = Patterns.Of(
-        $@"(?<name>{Patterns.SecretName}\w*""\s*:\s*"")(\\.|[^""])*"
-            + $@"|(?<name>({Patterns.SecretName}\w*|[?&](key|sig|pass))[=>])[^&\s<""]*");
-
     public static ServerRequest Of(HttpHead head, byte[] body)
     {
         var (method, target) = (head.Words[0], head.Words[1]);
@@ -76,5 +72,5 @@ internal static class HttpMeaning
     private static string StartOf(byte[] body) =>
         Encoding.UTF8.GetString(body, 0, Math.Min(body.Length, ReadBytesMax));
 
-    private static string Show(string text) => CallWords.Short(Secret.Replace(text, "${name}***"));
+    private static string Show(string text) => CallWords.Short(SecretForms.Hide(text));
 }

@@ -1,5 +1,8 @@
 using System;
+using System.Diagnostics.CodeAnalysis;
 using System.IO;
+using System.Net.Security;
+using System.Security.Authentication;
 using System.Threading.Tasks;
 
 namespace Testbed.Testing.Processes.Relays;
@@ -10,6 +13,7 @@ internal sealed class LinkEnd(Stream stream)
     private const int UnreadBytesMax = 512 << 20;
 
     private readonly byte[] _arriving = new byte[64 * 1024];
+    private Stream _stream = stream;
     private byte[] _buffer = [];
     private int _start;
     private int _end;
@@ -18,7 +22,7 @@ internal sealed class LinkEnd(Stream stream)
     public ReadOnlySpan<byte> Unread => _buffer.AsSpan(_start.._end);
 
     /// <summary>Completes once <see cref="Receive"/> would not wait.</summary>
-    public Task<int> Arrival => _arrival ??= stream.ReadAsync(_arriving).AsTask();
+    public Task<int> Arrival => _arrival ??= _stream.ReadAsync(_arriving).AsTask();
 
     /// <summary>Adds bytes to <see cref="Unread"/>. Returns false if the sender has ended.</summary>
     public async Task<bool> Receive()
@@ -74,5 +78,30 @@ internal sealed class LinkEnd(Stream stream)
         return Take(Unread.IndexOf((byte)'\n') + 1);
     }
 
-    public Task Send(byte[] bytes) => stream.WriteAsync(bytes).AsTask();
+    /// <summary>
+    /// Goes on with TLS, as its client. Like a driver that only prefers TLS, it takes any certificate. A
+    /// driver that checks certificates refuses the relay's plain side, and so keeps its own TLS.
+    /// </summary>
+    /// <exception cref="IOException">The handshake has failed.</exception>
+    [SuppressMessage("Security", "CA5359", Justification = "The driver would not check it either.")]
+    [SuppressMessage("Reliability", "CA2000", Justification = "The link's socket ends the stream.")]
+    public async Task BeginTls(string host)
+    {
+        if (_arrival is not null || !Unread.IsEmpty)
+        {
+            throw new IOException("The server has sent bytes before the handshake.");
+        }
+        var secure = new SslStream(_stream, leaveInnerStreamOpen: true, static (_, _, _, _) => true);
+        try
+        {
+            await secure.AuthenticateAsClientAsync(host);
+        }
+        catch (AuthenticationException error)
+        {
+            throw new IOException("The handshake has failed.", error);
+        }
+        _stream = secure;
+    }
+
+    public Task Send(byte[] bytes) => _stream.WriteAsync(bytes).AsTask();
 }

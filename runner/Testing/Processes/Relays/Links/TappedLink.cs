@@ -38,6 +38,9 @@ internal sealed class TappedLink(Socket client, NetworkAddress address) : IDispo
         Server = new(new NetworkStream(_server));
     }
 
+    /// <inheritdoc cref="LinkEnd.BeginTls"/>
+    public Task BeginTlsToServer() => Server.BeginTls(address.Host);
+
     /// <summary>Returns a side that has unread bytes, or that has ended.</summary>
     public async Task<LinkEnd> NextSender()
     {

@@ -2,7 +2,6 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using Testbed.Testing.Common;
-using Testbed.Testing.Processes.Setup;
 
 namespace Testbed.Testing.Processes.Relays;
 
@@ -79,5 +78,5 @@ internal sealed class SentMongo(BsonFields body)
     };
 
     private static string Show((string Name, object? Value) field) =>
-        $"{field.Name}: {(Patterns.IsSecretName(field.Name) ? "***" : Show(field.Value))}";
+        $"{field.Name}: {(SecretNames.IsSecret(field.Name) ? SecretForms.Mask : Show(field.Value))}";
 }

@@ -53,7 +53,7 @@ internal sealed class MySqlDialogue(TappedLink link, TlsChoice tls)
             var packet = await MySqlPacket.Read(link.Client);
             await (command switch
             {
-                MySqlCommand.ChangeUser => _login.Authenticate(packet),
+                MySqlCommand.ChangeUser => _login.ChangeUser(packet),
                 MySqlCommand.CloseStatement or MySqlCommand.SendLongData => PassUnanswered(command, packet),
                 _ => Call(command, packet),
             });

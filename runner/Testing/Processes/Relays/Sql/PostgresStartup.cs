@@ -11,6 +11,8 @@ namespace Testbed.Testing.Processes.Relays;
 /// <remarks><code>length int32 | version or request code, 2 x int16 | parameters</code></remarks>
 internal sealed class PostgresStartup(TappedLink link, TlsChoice tls)
 {
+    private const byte Sasl = 10;
+
     private static readonly TimeSpan PieceWait = TimeSpan.FromMilliseconds(200);
 
     private bool _hasDeclined;
@@ -67,20 +69,40 @@ internal sealed class PostgresStartup(TappedLink link, TlsChoice tls)
     private static bool IsLogin(ReadOnlySpan<byte> bytes) =>
         bytes is [0, 0, _, _, 0, 3, 0, _, >= (byte)'A', ..] && bytes.IndexOf("user\0"u8) > 0;
 
+    /// <summary>
+    /// Returns whether the client encrypts what follows. The relay cannot stand in for Kerberos.
+    /// </summary>
     private async Task<bool> Negotiate(byte[] request)
     {
-        byte[] answer = [(byte)'N'];
+        const byte TlsCode = 0x2f;
+        byte[] answer = [];
         await link.Call(new(ServerProtocol.Postgres, "a request for TLS", ""), async _ =>
         {
-            _hasDeclined = tls.TryDecline();
-            if (!_hasDeclined)
+            await link.Server.Send(request);
+            answer = await link.Server.Read(1);
+            _hasDeclined = request[^1] == TlsCode && answer[0] == 'S' && tls.TryDecline();
+            if (_hasDeclined)
             {
-                await link.Server.Send(request);
-                answer = await link.Server.Read(1);
+                await link.BeginTlsToServer();
+                answer = [(byte)'N'];
             }
             return new(answer);
         });
         return answer[0] != 'N';
+    }
+
+    /// <summary>A client without TLS refuses an offer to bind its login to the channel.</summary>
+    private byte[] WithoutChannelBinding(byte[] messages)
+    {
+        var offer = "SCRAM-SHA-256-PLUS\0"u8;
+        var at = messages.AsSpan().IndexOf(offer);
+        if (!_hasDeclined || at < 0 || messages is not [(byte)'R', _, _, _, _, 0, 0, 0, Sasl, ..])
+        {
+            return messages;
+        }
+        byte[] rest = [.. messages[..at], .. messages[(at + offer.Length)..]];
+        BinaryPrimitives.WriteInt32BigEndian(rest.AsSpan(1), rest.Length - 1);
+        return rest;
     }
 
     private Task Login(byte[] request) => link.Call(new(ServerProtocol.Postgres, "a login", ""), async _ =>
@@ -101,6 +123,6 @@ internal sealed class PostgresStartup(TappedLink link, TlsChoice tls)
         {
             tls.OnPlainLoginFailed();
         }
-        return new(PostgresMessage.Join(messages), _last.ErrorCode());
+        return new(WithoutChannelBinding(PostgresMessage.Join(messages)), _last.ErrorCode());
     });
 }

@@ -42,7 +42,7 @@ internal sealed record SentSql(string Text, SqlEffect Effect, int Start)
     private static readonly Regex MySqlRoutine = Patterns.Of(@"^create\b.*\bbegin\b|^begin not atomic");
 
     private static readonly Regex Parameter = Patterns.Of(@"'[^']*'|\$(?<number>[0-9]{1,5})|\?");
-    private static readonly Regex Secret = Patterns.Of($@"({Patterns.SecretName}|identified)\w*");
+    private static readonly Regex Secret = Patterns.Of($@"({SecretNames.Words}|identified)\w*");
 
     /// <summary>The parameters as literals. The list may end early.</summary>
     public IReadOnlyList<string> Values { get; init; } = [];

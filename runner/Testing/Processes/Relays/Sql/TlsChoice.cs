@@ -4,8 +4,9 @@ using Testbed.Foundation;
 namespace Testbed.Testing.Processes.Relays;
 
 /// <summary>
-/// Decides whether a relay declines the TLS of a database. A client that prefers TLS sends the same bytes
-/// as one that requires it. So the first relay to a server tries, and later relays follow its result.
+/// Decides whether a relay declines a client's TLS, and speaks TLS to the database in its place. A client
+/// that prefers TLS sends the same bytes as one that requires it. So the first relay to a server tries, and
+/// later relays follow its result.
 /// </summary>
 internal sealed class TlsChoice(NetworkAddress server)
 {

@@ -65,7 +65,7 @@ internal sealed class ServiceInstances(
                 var name = program.Instances > 1 ? $"{program.Name}-{instance}" : program.Name;
                 _ports.Add(new PortReservation());
                 _seats.Add(new(_seats.Count, index + 1, instance, name, _ports[^1].Port));
-                Logs.Add((name, new OutputTail()));
+                Logs.Add((name, new OutputTail(context.Options.Secrets)));
             }
         }
         context.OwnPorts.UnionWith(_seats.Select(static seat => seat.Port));
@@ -144,19 +144,20 @@ internal sealed class ServiceInstances(
     private void Start(ProcessSeat seat)
     {
         var (variables, log) = (context.Variables, Logs[seat.Index].Output);
-        var words = context.Options.Programs[seat.Program - 1].Command.Select(it => variables.Fill(it, seat));
+        var words = context.Options.Programs[seat.Program - 1].Command;
         lock (_lock)
         {
             context.Stop.ThrowIfCancellationRequested();
             var before = _current.GetValueOrDefault(seat.Index);
             Invariant.Assert(before is null or { IsGone: true, IsFinished: false });
             var verb = before is null ? "started" : "started again";
-            if (log.Text is not "")
+            if (!log.IsEmpty)
             {
                 log.Write($"--- {seat.Name} {verb}");
             }
             var process = new TestedProcess(seat, context.Events.Now);
-            var program = new LaunchedProgram([.. words], variables.EnvironmentOf(seat), folder);
+            var program = new LaunchedProgram(
+                variables.Fill(words, seat), variables.EnvironmentOf(seat), folder);
             _controls[process] = new ProcessControl(process, program, log);
             _current[seat.Index] = process;
             context.Events.Add(process, EntryKind.Start, verb);

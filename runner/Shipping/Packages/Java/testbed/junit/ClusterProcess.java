@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Owns one process of {@code testbed test-cluster}. */
@@ -15,9 +14,9 @@ final class ClusterProcess {
 
     /** Starts the command, and waits for its addresses. */
     ClusterProcess(List<String> flags) {
-        var arguments = new ArrayList<>(List.of("test-cluster", "--while-input"));
-        arguments.addAll(flags);
-        process = Program.start(new ProcessBuilder(), arguments);
+        var builder = new ProcessBuilder();
+        builder.environment().put("TESTBED_CLUSTER_FLAGS", String.join("\037", flags));    // with passwords
+        process = Program.start(builder, List.of("test-cluster", "--while-input", "--flags-in-environment"));
         try {
             var output = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8));
             var line = output.readLine();

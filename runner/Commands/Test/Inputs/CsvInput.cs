@@ -1,0 +1,107 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+using System.Text.Json;
+using CsvHelper;
+using CsvHelper.Configuration;
+using Testbed.Node.Settings;
+using Testbed.Operations;
+using Testbed.Operations.Text;
+using Testbed.Testing.Processes.Setup;
+
+namespace Testbed.Runner.Commands.Test;
+
+/// <summary>Turns each row of a CSV file into a JSON object with the names of its heading.</summary>
+internal static class CsvInput
+{
+    private static readonly string[] Delimiters = [",", ";", "\t"];
+
+    public static bool IsCsvFile(string path) =>
+        Path.GetExtension(path).ToLowerInvariant() is ".csv" or ".tsv";
+
+    /// <summary>Returns the records with their lines in the file, but without their numbers.</summary>
+    /// <exception cref="CommandException">The file is broken.</exception>
+    public static List<InputLine> RecordsOf(string text)
+    {
+        if (UndecodedText.InText(text) is { } mistake)
+        {
+            throw new CommandException(mistake);
+        }
+        var rows = Delimiters.Select(delimiter => RowsOf(text, delimiter)).MaxBy(Fitness)!;
+        if (rows.Find(static row => row.IsBroken) is { } broken)
+        {
+            throw new CommandException($"the quotes of the row in line {broken.Line} do not match. Put such "
+                + "a field in quotes, and double each quote inside it.");
+        }
+        if (rows is [])
+        {
+            return [];
+        }
+        var names = NamesOf(rows[0]);
+        return [.. rows.Skip(1).Select(row => new InputLine(0, row.Line, ObjectOf(names, row)))];
+    }
+
+    /// <summary>The right delimiter splits the heading, and gives each row as many fields.</summary>
+    private static (bool, bool, int) Fitness(List<Row> rows) => rows is [var heading, ..]
+        ? (heading is { IsBroken: false, Fields.Length: > 1 },
+            rows.TrueForAll(row => !row.IsBroken && row.Fields.Length == heading.Fields.Length),
+            heading.Fields.Length)
+        : default;
+
+    /// <summary>Leaves out empty rows, and the line with which a spreadsheet names its delimiter.</summary>
+    private static List<Row> RowsOf(string text, string delimiter)
+    {
+        var isBroken = false;
+        var settings = new CsvConfiguration(CultureInfo.InvariantCulture)
+        {
+            Delimiter = delimiter,
+            IgnoreBlankLines = false,
+            TrimOptions = TrimOptions.Trim,
+            BadDataFound = found => isBroken |= found.Field.TrimStart(' ').StartsWith('"'),
+        };
+        using var parser = new CsvParser(new StringReader(text), settings);
+        var rows = new List<Row>();
+        for (var line = 1; parser.Read(); line = parser.RawRow + 1)
+        {
+            isBroken = false;
+            var fields = parser.Record!;
+            var isNote = line == 1
+                && parser.RawRecord.TrimStart('"').StartsWith("sep=", StringComparison.Ordinal);
+            if (!isNote && Array.Exists(fields, static field => field is not ""))
+            {
+                rows.Add(new(line, fields, isBroken));
+            }
+        }
+        return rows;
+    }
+
+    /// <summary>A spreadsheet may pad all rows with empty fields.</summary>
+    private static string[] NamesOf(Row heading)
+    {
+        var names = heading.Fields[..(Array.FindLastIndex(heading.Fields, static it => it is not "") + 1)];
+        if (Array.IndexOf(names, "") is >= 0 and var index)
+        {
+            throw new CommandException(
+                $"column {index + 1} has no name in the heading, line {heading.Line}.");
+        }
+        return names.CountBy(static it => it).FirstOrDefault(static it => it.Value > 1).Key is { } twice
+            ? throw new CommandException($"the heading in line {heading.Line} has '{twice}' twice. If the "
+                + "file has no heading, add one.")
+            : names;
+    }
+
+    private static byte[] ObjectOf(string[] names, Row row)
+    {
+        if (row.Fields.Length < names.Length || row.Fields.Skip(names.Length).Any(static it => it is not ""))
+        {
+            throw new CommandException($"line {row.Line} has {row.Fields.Length} fields, but the heading has "
+                + $"{names.Length}. Put a field in quotes if it has a delimiter or a line break.");
+        }
+        var members = new OrderedDictionary<string, string>(names.Zip(row.Fields, KeyValuePair.Create));
+        return JsonSerializer.SerializeToUtf8Bytes(members, JsonStyle.Objects);
+    }
+
+    private sealed record Row(int Line, string[] Fields, bool IsBroken);
+}
