@@ -36,6 +36,9 @@ internal sealed partial class MadeUpSecrets(ulong seed)
         ["API_TOKEN"] = Next("{"),
         ["SCHEMA_REGISTRY_BASIC_AUTH_USER_INFO"] = $"app:{Next(InQuotes)}",
         ["DATABASE_URL"] = $"postgres://app:{Next(InUrl)}@db.test:5432/shop",
+        ["BROKER"] = $"amqp://app:{Next("/#?")}@queue.test/",
+        ["SENTRY_DSN"] = $"https://{Next("0")}@errors.test/12",
+        ["ORACLE"] = $"jdbc:oracle:thin:scott/{Next("_")}@db.test:1521/shop",
         ["CACHE"] = $"redis://:{Next(InUrl)}@cache.test",
         ["MYSQL_DSN"] = $"app:{Next(InUrl)}@tcp(db.test:3306)/shop",
         ["SPRING_DATASOURCE_URL"] =
@@ -65,7 +68,8 @@ internal sealed partial class MadeUpSecrets(ulong seed)
 
     /// <summary>A shell command that does nothing with its secrets.</summary>
     public string ShellCommand() =>
-        $": PGPASSWORD='{Next(InQuotes)}' curl -u app:{Next("-_")} -H \"Authorization: Bearer {Next("-_")}\"";
+        $": PGPASSWORD='{Next(InQuotes)}' curl -u app:{Next("-_")} -H \"Authorization: Bearer {Next("-_")}\""
+            + $"; : mysql -p{Next("-_")}; : redis-cli -a {Next("-_")}";
 
     /// <summary>The secrets stand where a message cuts the record short, and before and after that.</summary>
     public string Record(int number) => $$"""

@@ -33,7 +33,8 @@ internal static class HealthRules
         ClusterProblem.DamagedRecords, NodeTrouble.PossibleLoss,
         ClusterProblem.Unavailable, ClusterProblem.UnderMinIsr, ClusterProblem.UnderReplicated,
         NodeTrouble.ReplicaLacksRoom, NodeTrouble.LoginFailing, NodeTrouble.CertificateExpired,
-        NodeTrouble.RestartBlocked, HangingTransactions.Kind,
+        NodeTrouble.RestartBlocked, HangingTransactions.Kind, NodeTrouble.WithoutEffect,
+        NodeTrouble.SchemaSkipped,
         ClusterProblem.ClusterUnknown, ClusterProblem.QuorumUnknown, ClusterProblem.TopicsUnknown,
         ClusterProblem.DirectoriesUnknown,
     ];

@@ -2,6 +2,7 @@ using System;
 using Testbed.Foundation;
 using Testbed.Node.Authorization;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Serving;
 
@@ -194,6 +195,11 @@ internal sealed class Exchange
     /// </summary>
     public void RespondAs(IResponse response, short version)
     {
+        if (_connection.Login.Sasl is { IsRevoked: true } && response is FetchResponse or ShareFetchResponse)
+        {
+            Disconnect();    // the fetch has waited since before its user was deleted
+            return;
+        }
         if (_throttleMs > 0)
         {
             response.ThrottleTimeMs = _throttleMs;

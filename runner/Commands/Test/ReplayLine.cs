@@ -18,7 +18,7 @@ internal static class ReplayLine
     /// <param name="one">The run.</param>
     public static string Of(TestFlags flags, ParseResult typed, string? test, RunCase one)
     {
-        var secrets = new TestSecrets(flags);
+        var secrets = TestSecrets.Named(flags, typed);
         Option[] dropped =
             [flags.Runs, flags.Budget, flags.Replay, flags.Save, flags.Json, flags.JUnit,
                 .. flags.OnlyForSearch];

@@ -53,6 +53,16 @@ internal sealed partial class TestSecrets(TestFlags flags)
     public static List<FoundSecret> InCommand(IReadOnlyList<string> words, int index) =>
         InUpperCase(SecretForms.InArgument(words, index));
 
+    /// <summary>Names all variables in one order, so that a replay line and a saved test agree.</summary>
+    public static TestSecrets Named(TestFlags flags, ParseResult typed)
+    {
+        var (secrets, command) = (new TestSecrets(flags), typed.GetValue(flags.Service) ?? []);
+        var found = TestFlags.GivenIn(typed).SelectMany(secrets.In)
+            .Concat(command.SelectMany((_, index) => InCommand(command, index)));
+        found.ToList().ForEach(it => secrets.VariableOf(it));
+        return secrets;
+    }
+
     /// <summary>Prefers a variable that has this value already, as on a build server.</summary>
     public string VariableOf(FoundSecret secret)
     {

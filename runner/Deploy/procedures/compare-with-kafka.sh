@@ -28,10 +28,13 @@ END { while ((getline line <copy) > 0) continue }'
 by_key='
 { last[key($0)] = $0 }
 END {
-    while ((getline line <copy) > 0) copied[key(line)] = content(line)
+    while ((getline line <copy) > 0) { copied[key(line)] = content(line); place[key(line)] = offset(line) }
     for (it in last) {
         is_there = (it in copied) ? copied[it] == content(last[it]) : last[it] ~ /,"value":null/
         if (!is_there && (first == "" || offset(last[it]) + 0 < first + 0)) first = offset(last[it])
+    }
+    if (first == "" && keeps_keys) for (it in copied) {
+        if (!(it in last) && copied[it] !~ /,"value":null/) first = place[it] " of the copy, whose key Kafka has deleted"
     }
     if (first != "") print first
 }'
@@ -47,10 +50,11 @@ gaps() {
     program=$in_order
     on "$1" configs --describe --all --topic="$3" >"$work/settings"
     ! grep -q '^ *cleanup\.policy=[a-z,]*compact' "$work/settings" || program=$by_key
+    keeps_keys=$(grep -c '^ *cleanup\.policy=compact ' "$work/settings" || true)
     on "$1" offsets --topic="$3" >"$work/ends"
     for partition in $(awk -F: -v topic="$3" '$1 == topic { print $2 }' "$work/ends"); do
         records "$2" "$3" "$partition" 2 >"$work/copy" &
-        first=$(records "$1" "$3" "$partition" 1 | LC_ALL=C awk -v copy="$work/copy" "$functions $program")
+        first=$(records "$1" "$3" "$partition" 1 | LC_ALL=C awk -v copy="$work/copy" -v keeps_keys="$keeps_keys" "$functions $program")
         wait
         [ ! -e "$work/failed" ] || fail "$(cat "$work/failed")"
         [ -z "$first" ] || printf ' partition %s at offset %s' "$partition" "$first"

@@ -135,7 +135,7 @@ public sealed class ExtremeHttpRequestTests(ITestOutputHelper output)
                 .Split(',')[0];
         }
         await http.Post("/api/settings?topic=sink&name=segment.bytes", $"{16 * MiB}");
-        await http.Post("/api/settings?topic=sink&name=retention.bytes", "1");
+        await http.Post("/api/settings?topic=sink&name=retention.bytes&confirmed=1", "1");
         await http.Post("/api/reset?group=readers", """[{"topic":"wide","partition":0,"offset":0}]""");
         Produce(broker, "wide", 600, new byte[1_000], CompressionType.None);
         Produce(broker, "packed", 150, [.. Enumerable.Repeat((byte)'x', 1_000_000)], CompressionType.Zstd);

@@ -20,9 +20,11 @@ public sealed class EarlyConnectionTests
         var host = new LoopbackNetwork().AddressOf(1);
         using var folder = new TemporaryFolder();
         await File.WriteAllTextAsync(folder.PathOf("node.pem"), new TestAuthority("Root").Issue("CN=node"));
+        await File.WriteAllTextAsync(folder.PathOf("ca.pem"), new TestAuthority("Clients").Pem);
         await using var broker = await BrokerProcess.Start(
             $"listeners=PLAINTEXT://{host}:{Port + 1},SSL://{host}:{Port}",
-            $"ssl.keystore.location={folder.PathOf("node.pem")}");
+            $"ssl.keystore.location={folder.PathOf("node.pem")}",
+            $"ssl.truststore.location={folder.PathOf("ca.pem")}");
         Assert.True(await IsServedWithoutCertificate(host));
         (await ClientProgram.Run(TestbedProgram.Run(
             "configs", "--alter", "--broker=1", "--add-config=listener.name.ssl.ssl.client.auth=required",

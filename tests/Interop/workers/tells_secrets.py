@@ -15,5 +15,6 @@ with open(os.environ["VALUES"], encoding="utf-8") as file:
     values = json.load(file)
 for message in consumer:
     print(json.dumps(dict(os.environ)), json.dumps(sys.argv), message.value.decode(), *values, sep="\n")
+    print(values, [value.encode() for value in values])
     consumer.commit()
     producer.send("out", message.value, headers=[("note", values[0].encode())]).get()

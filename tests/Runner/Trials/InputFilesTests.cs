@@ -85,6 +85,7 @@ public sealed class InputFilesTests : IDisposable
     [InlineData("id\tLast, first\n1\tKöln", "2={'id':'1','Last, first':'Köln'}")]
     [InlineData("id, to\r1, 'a,b'\r", "2={'id':'1','to':'a,b'}")]
     [InlineData("name\n'a;b'", "2={'name':'a;b'}")]
+    [InlineData("id;Price, EUR\n1;2,5", "2={'id':'1','Price, EUR':'2,5'}")]
     public void Each_row_of_a_CSV_file_is_an_object(string text, string records) =>
         Assert.Equal(records, Shown(Files().Topic("orders", Save("in.csv", text)).Lines));
 

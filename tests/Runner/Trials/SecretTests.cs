@@ -63,6 +63,13 @@ public sealed class SecretTests
         Assert.Equal(text, filter.Hide(text));
     }
 
+    [Theory]
+    [InlineData("mysql -uroot -pS3cret;touch done", "mysql -uroot -p***;touch done")]
+    [InlineData("curl -u app:S3cret&&touch done", "curl -u app:***&&touch done")]
+    [InlineData("mysql -p'S3 c;ret' shop", "mysql -p'***' shop")]
+    public void A_password_in_a_command_ends_where_the_shell_ends_it(string command, string hidden) =>
+        Assert.Equal(hidden, new SecretFilter().Hide(command));
+
     [Fact]
     public void A_password_that_is_a_word_is_hidden_in_a_log_and_after_its_name()
     {

@@ -17,6 +17,8 @@ public sealed class ShellCommandTests
 
     [Theory]
     [InlineData("printf [%s] {dir}/x", $"[{Folder}/x]")]
+    [InlineData("cat <<END\nit's {dir}\nEND\nprintf [%s] {dir}", $"it's {Folder}\n[{Folder}]")]
+    [InlineData("cat <<'END'\n{dir}\nEND\nprintf [%s] {dir}", $"{Folder}\n[{Folder}]")]
     [InlineData("printf [%s] \"it's {dir}\"", $"[it's {Folder}]")]
     [InlineData("printf [%s] '\"{dir}'", $"[\"{Folder}]")]
     [InlineData("printf [%s] \"$(printf %s {dir})\"", $"[{Folder}]")]

@@ -34,6 +34,8 @@ internal sealed class SaslSession(IShard shard, ServerConnection connection, Sas
     /// <summary>True while the next frame is a SASL message without a request header.</summary>
     public bool ExpectsBareMessage { get; private set; }
 
+    public bool IsRevoked => _isRevoked?.Invoke() == true;
+
     /// <summary>Handles the request and returns true, or returns false to let its handler have it.</summary>
     public bool TryTake(Exchange exchange)
     {
@@ -51,7 +53,7 @@ internal sealed class SaslSession(IShard shard, ServerConnection connection, Sas
             var response = new SaslHandshakeResponse { ErrorCode = ErrorCode.IllegalSaslState };
             _ = Fail(exchange, response, "the client sent a second SaslHandshake during its login");
         }
-        else if (_answer is null && _isRevoked?.Invoke() == true)
+        else if (_answer is null && IsRevoked)
         {
             shard.Trace.Mark("session-revoked");
             Report($"the user or token of {connection.Login.Peer!.Principal} has been deleted");

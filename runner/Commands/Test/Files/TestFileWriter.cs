@@ -42,7 +42,7 @@ internal sealed class TestFileWriter
     {
         _flags = flags;
         _typed = typed;
-        _secrets = new TestSecrets(flags);
+        _secrets = TestSecrets.Named(flags, typed);
         _keys = new FileKeys(flags, typed.CommandResult.Command);
         _name = TestFlagValues.IsWord(name) ? name : throw Refusal("give the test a name with --name.");
         _path = TestFile.PathOf(flags, typed);

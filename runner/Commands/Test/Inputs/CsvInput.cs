@@ -16,7 +16,8 @@ namespace Testbed.Runner.Commands.Test;
 /// <summary>Turns each row of a CSV file into a JSON object with the names of its heading.</summary>
 internal static class CsvInput
 {
-    private static readonly string[] Delimiters = [",", ";", "\t"];
+    /// <summary>If several fit alike, the first wins, because texts and numbers often have a comma.</summary>
+    private static readonly string[] Delimiters = ["\t", ";", ","];
 
     public static bool IsCsvFile(string path) =>
         Path.GetExtension(path).ToLowerInvariant() is ".csv" or ".tsv";

@@ -2,13 +2,16 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Text.RegularExpressions;
 
 namespace Testbed.Testing.Common;
 
 /// <summary>Puts values and variables into a user's shell command, so that each stays one word.</summary>
-internal static class ShellLine
+internal static partial class ShellLine
 {
     private const char NoQuote = ' ';
+    private const char InDocument = '<';
+    private const char InLiteralDocument = '=';
 
     /// <summary>Whether this word is the command of a shell, as in `sh -c LINE`.</summary>
     public static bool IsAt(IReadOnlyList<string> words, int index) => words switch
@@ -35,6 +38,8 @@ internal static class ShellLine
         {
             '\'' => inSingle,
             '"' => string.Concat(value.Select(static it => "$`\"\\".Contains(it) ? $"\\{it}" : $"{it}")),
+            InDocument => string.Concat(value.Select(static it => "$`\\".Contains(it) ? $"\\{it}" : $"{it}")),
+            InLiteralDocument => value,
             _ => $"'{inSingle}'",
         };
     }
@@ -48,7 +53,7 @@ internal static class ShellLine
     public static string Variable(string line, int index, string variable) => QuoteAt(line, index) switch
     {
         '\'' => $"'\"{variable}\"'",
-        '"' => variable,
+        '"' or InDocument => variable,
         _ => $"\"{variable}\"",
     };
 
@@ -58,9 +63,19 @@ internal static class ShellLine
     private static char QuoteAt(string line, int index)
     {
         var open = new Stack<char>([NoQuote]);
+        var document = Match.Empty;
         for (var at = 0; at < index; at++)
         {
             var inner = open.Peek();
+            if (document.Success && document.Groups["body"] is var body && at + 1 >= body.Index)
+            {
+                if (index < body.Index + body.Length)
+                {
+                    return document.Groups["quote"].Success ? InLiteralDocument : InDocument;
+                }
+                (at, document) = (body.Index + body.Length, Match.Empty);
+                continue;
+            }
             switch (line[at])
             {
                 case var sign when sign == (inner == '(' ? ')' : inner) && inner != NoQuote:
@@ -70,6 +85,9 @@ internal static class ShellLine
                     break;
                 case '\\':
                     at++;
+                    break;
+                case '<' when inner != '"' && !document.Success:
+                    document = HereDocument().Match(line, at);
                     break;
                 case '`':
                 case '(' when inner != '"' || line[at - 1] == '$':
@@ -83,4 +101,10 @@ internal static class ShellLine
         }
         return open.Peek() is '\'' or '"' ? open.Peek() : NoQuote;
     }
+
+    [GeneratedRegex(
+        """\G<<-?[ \t]*(?<quote>['"\\])?(?<end>\w+)[^\n]*\n(?<body>(.*\n)*?)\t*\k<end>$""",
+        RegexOptions.ExplicitCapture | RegexOptions.Multiline,
+        SecretForms.MatchMsMax)]
+    private static partial Regex HereDocument();
 }

@@ -167,6 +167,7 @@ internal sealed partial class SecretFilter
             var isFound = isWord
                 ? hidesWords && length == spelling.Length
                     && !IsLetterAt(text, at - 1) && !IsLetterAt(text, at + length)
+                    && !rest[length..].StartsWith("://")
                 : Ends(rest, length, spelling.Length);
             if (isFound)
             {

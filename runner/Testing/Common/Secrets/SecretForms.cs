@@ -26,7 +26,7 @@ internal static partial class SecretForms
     /// <summary>Most texts have none of these, so their names need no closer look.</summary>
     private static readonly SearchValues<string> PartsOfNames = SearchValues.Create(
         ["pass", "pw", "secret", "token", "sig", "credential", "assertion", "key", "info", "hmac", "auth",
-            "cookie", "LoginModule"],
+            "cookie", "honeycomb", "LoginModule"],
         StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns the secrets in the order of the text. They do not overlap.</summary>
@@ -149,18 +149,21 @@ internal static partial class SecretForms
 
     [GeneratedRegex(
         """
-        ://[^/\s:@"']*:(?<password>(?<secret>[^/\s"]+))@
+        ://[^/\s:@"']*:(?<password>(?<secret>[^/\s"]+|(?!\d*/)[^\s"@]+))@
         | ://[^/\s:@"']*:(?!\d+\.\.\.)(?<password>(?<secret>[^/\s"@]+))\.\.\.
-        | ://(?<secret>\w{16,})@
+        | ://(?=[a-z]*\d)(?<secret>\w{12,})@
+        | :oracle:\w+:[\w$]+/(?<password>(?<secret>[^\s@]+))@
         | (?<=\w):(?<password>(?<secret>[^\s"':]+))@(tcp|unix)\(
-        | \s(-u|--user)[\s=]["']?[\w.@-]+:(?!\d+\b)(?<password>(?<secret>[^\s"']+))
-        | \b(mysql|mariadb)\w*\s([^;|\n]*\s)?(?-i:-p)["']?(?<password>(?<secret>[^\s"']+))
+        | (\s(-u|--user)[\s=]["'][\w.@-]+: | \b(mysql|mariadb)\w*\s([^;|\n]*\s)?(?-i:-p)["']
+            | \bredis-cli\s([^;|\n]*\s)?-a\s["']) (?<password>(?<secret>[^\n"']+))
+        | (\s(-u|--user)[\s=][\w.@-]+:(?!\d+\b) | \b(mysql|mariadb)\w*\s([^;|\n]*\s)?(?-i:-p)
+            | \bredis-cli\s([^;|\n]*\s)?-a\s) (?<password>(?<secret>[^\s"';&|<>()]+))
         | \bidentified\sby\s'(?<password>(?<secret>[^'\n]+))
         | \b(bearer|basic)\s(?!(?-i:[A-Z]?[a-z]+)\b)(?<secret>[\w.~+/=-]{8,})
-        | hooks\.slack\.com/services/(?<secret>[\w/]+)
+        | (/services/(?-i:T\w+/B\w+)/|/api/webhooks/\d+/|/bot\d{6,}:)(?<secret>[\w-]+)
         | PRIVATE\sKEY-----(\s|\\[rn])*(?<secret>[\w+/=]([\w+/=\s\\]*[\w+/=])?)
         | \b(?<secret>(?-i:eyJ[\w-]{8,}\.eyJ[\w.-]+
-            | (gh[pousr]_|github_pat_|glpat-|xox[abpr]-|[sr]k_(live|test)_|sk-(proj|ant)-)[\w-]{12,}))
+            | (gh[pousr]_|github_pat_|glpat-|AIza|xox[abpr]-|[sr]k_(live|test)_|sk-(proj|ant)-)[\w-]{12,}))
         """,
         AnyCase | RegexOptions.IgnorePatternWhitespace,
         MatchMsMax)]

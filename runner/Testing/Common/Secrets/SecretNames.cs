@@ -17,14 +17,17 @@ internal static partial class SecretNames
     public static bool IsSecret(string name) => Suspect().IsMatch(name) && !AboutSecret().IsMatch(name);
 
     [GeneratedRegex(
-        Words + "|authorization|cookie|(^|[-_.]|db)(pass|pw|auth|sig)$|(?-i:[a-z](Pass|Auth))$", AnyCase,
+        Words + "|authorization|cookie|honeycomb-team|^app[-_.]key$"
+            + "|(^|[-_.]|db)(pass|pw|auth|sig)$|(?-i:[a-z](Pass|Auth))$",
+        AnyCase,
         SecretForms.MatchMsMax)]
     private static partial Regex Suspect();
 
     [GeneratedRegex(
         "([-_.]|(?-i:(?<=[a-z])(?=[A-Z])))(url|uri|endpoint|file|path|dir|location|type|count|ms|seconds"
             + "|minutes|ttl|timeout|name|(?<!secret.?)id|source|provider|class|method|mechanism|enabled?"
-            + "|expiry|at|length|version|algorithm|topic|issuer|audience|scope)$",
+            + "|expiry|at|length|version|algorithm|topic|issuer|audience|scope)$"
+            + "|(page|continuation)[-_.]?token$",
         AnyCase,
         SecretForms.MatchMsMax)]
     private static partial Regex AboutSecret();

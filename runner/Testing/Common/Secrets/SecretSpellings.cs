@@ -29,7 +29,7 @@ internal static partial class SecretSpellings
             Unescaped(secret)];
     }
 
-    /// <summary>Returns the secret as it is, and in JSON, URLs, XML, hexadecimal digits and Base64.</summary>
+    /// <summary>Returns the secret as it is, and in JSON, Python, URLs, XML, hex and Base64.</summary>
     public static IEnumerable<string> Of(string secret)
     {
         var bytes = Encoding.UTF8.GetBytes(secret);
@@ -37,14 +37,21 @@ internal static partial class SecretSpellings
         var escaped = JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value;
         string[] encoded = [Convert.ToHexStringLower(bytes), InBase64(bytes, 0), InBase64(bytes, 1),
             InBase64(bytes, 2)];
+        var inPython = text.Replace(@"\", @"\\", StringComparison.Ordinal);
+        string[] quoted = [inPython, inPython.Replace("'", @"\'", StringComparison.Ordinal)];
         return
         [
+            .. quoted, .. quoted.Select(InPythonBytes),
             secret, escaped, JsonEncodedText.Encode(text).Value, Encoding.Latin1.GetString(bytes),
             string.Concat(escaped.Select(static it => char.IsAscii(it) ? $"{it}" : $"\\u{(int)it:x4}")),
             Uri.EscapeDataString(text), WebUtility.UrlEncode(text), WebUtility.HtmlEncode(text),
             .. bytes.Length >= EncodedLengthMin ? encoded : [],
         ];
     }
+
+    private static string InPythonBytes(string text) =>
+        string.Concat(
+            Encoding.UTF8.GetBytes(text).Select(static it => it < 0x80 ? $"{(char)it}" : $"\\x{it:x2}"));
 
     /// <summary>Returns the letters that depend only on these bytes, if others stand before them.</summary>
     private static string InBase64(byte[] bytes, int countBefore)

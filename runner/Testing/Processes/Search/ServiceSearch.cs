@@ -286,7 +286,8 @@ internal sealed class ServiceSearch : ISearchSteps<TestFailure>
     private StartedRun Start(List<StartedRun> running, CancellationToken abandon)
     {
         var one = _planner.Next() ?? throw CommandException.NothingRun(
-            $"none of the allowed faults fits a call of {_starter.Options.Name}. Check --faults.");
+            $"none of the allowed faults fits a call of {_starter.Options.Name}. Check --faults. "
+                + "A relay cannot fail the requests of a driver that needs TLS for its login.");
         var number = _outcome.Runs.Count + running.Count + 1;
         var job = Enumerable.Range(1, Width).Except(running.Select(static started => started.Job)).First();
         var label = $"run {number} of {_budget.Runs + _hazards.RunCount}, {one.FaultNames[^1]}";
