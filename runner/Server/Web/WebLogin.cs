@@ -205,12 +205,12 @@ internal sealed class WebLogin(WebSettings settings, NodeHost node, WebSessions 
         $"the node cannot reach its advertised address {address}: {ClientErrors.Words(reason)}. If it "
             + "reaches another listener with the same protocol, put that one first in listeners");
 
-    /// <summary>Sends a request that needs only a login. Returns the credentials if they are right.</summary>
+    /// <summary>Returns the credentials if they are right. Controllers serve this request too.</summary>
     private async EngineTask<SaslCredentials?> LogIn(ClusterClient client)
     {
         var connection = new BrokerConnection(client.Shard, Address, client.Options.Connections);
-        var outcome = await connection.Send<MetadataResponse>(
-            new MetadataRequest { Topics = [] }, new RequestOptions(WebCall.TimeoutMs));
+        var outcome = await connection.Send<DescribeClusterResponse>(
+            new DescribeClusterRequest(), new RequestOptions(WebCall.TimeoutMs));
         var problem = connection.LoginProblem;
         connection.Close();
         return outcome.HasResponse ? client.Options.Connections.Security.Sasl
