@@ -26,6 +26,7 @@ internal sealed class LogDirectory
         Deletions = new FileDeletions(shard, disk);
         Room = new DiskRoom(shard, disk);
         Syncs = new SharedSyncs(shard, this);
+        Waits = new WriteWaits(shard);
         RecoveryPoints = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.RecoveryPointFile, Fail);
         LogStarts = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.LogStartFile, Fail);
         HighWatermarks = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.HighWatermarkFile, Fail);
@@ -87,6 +88,8 @@ internal sealed class LogDirectory
 
     internal SharedSyncs Syncs { get; }
 
+    internal WriteWaits Waits { get; }
+
     /// <summary>
     /// Returns operator instructions for recovering from a failed sync. Until the volume is remounted, the
     /// page cache may serve data that is not on disk, even to a new process.
@@ -122,6 +125,9 @@ internal sealed class LogDirectory
         log.GoOffline(reason);
         _listeners.ForEach(listener => listener.OnLogFailed(log));
     }
+
+    internal void OnDamageFound(TopicPartition partition) =>
+        _listeners.ForEach(listener => listener.OnDamageFound(partition));
 
     /// <summary>Takes the directory offline because its disk is full, and adds the fix.</summary>
     internal void FailAsFull(string cause)
@@ -192,6 +198,11 @@ internal interface ILogDirectoryListener
 
     /// <summary>Called when one log has gone offline although its directory works.</summary>
     void OnLogFailed(PartitionLog log)
+    {
+    }
+
+    /// <summary>Called each time a read of an open log meets damage.</summary>
+    void OnDamageFound(TopicPartition partition)
     {
     }
 }

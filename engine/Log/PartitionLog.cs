@@ -21,6 +21,7 @@ internal sealed class PartitionLog
     private readonly LogReader _reader;
     private readonly LogUpkeep _upkeep;
     private readonly FlushTimer _flushTimer;
+    private readonly LinkedListNode<WriteWaits.Wait> _wait = new(default);
     private ILogListener? _listener;
     private SegmentRoller _roller;
 
@@ -182,6 +183,7 @@ internal sealed class PartitionLog
         var ended = Producers.OnAppended(stored, batch.Span, _shard.Now);
         Producers.Pack(_shard.Knobs.UnpackedProducers);
         EndOffset = stored.EndOffset;
+        LogDir.Waits.OnAppended(_wait, batch.Length);
         _writer.Add(new PendingBatch(
             stored.Span,
             batch,
@@ -210,6 +212,9 @@ internal sealed class PartitionLog
         Invariant.Assert(bound <= WrittenEnd);
         return _reader.Read(from, bound, maxBytes, atLeastOne);
     }
+
+    /// <inheritdoc cref="LogReader.OffsetAfter"/>
+    internal EngineTask<Offset?> OffsetAfter(in LogSlice slice) => _reader.OffsetAfter(slice);
 
     /// <summary>Finds the first record below the bound with at least the given timestamp.</summary>
     public EngineTask<TimeSearchResult> FindByTimestamp(long timestampMs, Offset bound) =>
@@ -294,13 +299,18 @@ internal sealed class PartitionLog
     /// </summary>
     public EngineTask Retire() => _upkeep.Retire();
 
-    internal void OnRetired() => _flushTimer.End();
+    internal void OnRetired()
+    {
+        _flushTimer.End();
+        LogDir.Waits.Forget(_wait);
+    }
 
     internal void GoOffline(string reason)
     {
         if (!IsOffline)
         {
             _writer.Abort();
+            LogDir.Waits.Forget(_wait);
             _flushTimer.End();
             Compaction.Stop();
             OfflineReason = reason;
@@ -317,6 +327,7 @@ internal sealed class PartitionLog
         _roller.Resume(_store.Active, firstTimestampMs, Settings);
         (StartOffset, WrittenEnd, EndOffset) = (start, end, end);
         (SyncedEnd, StoredEnd) = (end, end);    // a truncation ends with a sync
+        LogDir.Waits.Forget(_wait);
         _flushTimer.End();
         LowerRecoveryPoint(end);
         _shard.Trace.EmitIfListening(new LogTruncated(Partition, start, end));
@@ -344,7 +355,7 @@ internal sealed class PartitionLog
         WrittenEnd = end;
         if (isSynced || !Settings.SyncBeforeAcknowledge)
         {
-            StoredEnd = end;
+            AdvanceStored(end);
         }
         if (isSynced)
         {
@@ -367,7 +378,7 @@ internal sealed class PartitionLog
             return;
         }
         SyncedEnd = end;
-        StoredEnd = Offset.Max(StoredEnd, end);
+        AdvanceStored(end);
         if (!HasUnsynced)
         {
             _flushTimer.End();
@@ -380,6 +391,15 @@ internal sealed class PartitionLog
     {
         RecoveryPoint = Offset.Max(RecoveryPoint, at);
         OnSynced(WrittenEnd);
+    }
+
+    private void AdvanceStored(Offset end)
+    {
+        if (end > StoredEnd)
+        {
+            StoredEnd = end;
+            LogDir.Waits.OnStored(_wait, isAll: end == EndOffset || !IsUsable);
+        }
     }
 
     /// <summary>Takes the whole log directory offline after a disk error.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Node.Apis;
 using Testbed.Node.Boot;
 using Testbed.Node.Controller;
@@ -51,6 +52,7 @@ internal sealed class BrokerServer(NodeContext node)
     public string? NotReady =>
         _membership is not { IsActive: true } ? "the controller has not admitted it to the cluster"
         : !IsServing ? "it is opening its partitions"
+        : node.Self.Silence.IsDeposed ? "its disk is stalled"
         : null;
 
     public IEnumerable<NodeTrouble> Troubles => _partitions?.Troubles ?? [];
@@ -109,6 +111,7 @@ internal sealed class BrokerServer(NodeContext node)
         node.Metadata.Watch(leaderless);
         leaderless.OnChanged([.. node.Partitions.TopicIds]);
         leaderless.Added = () => node.Shard.Post(_membership, 0);    // sends a heartbeat
+        var sickness = WatchSickness(storage.Directories);
         if (!await _membership.Join())
         {
             return node.Metadata.Problem;
@@ -124,6 +127,8 @@ internal sealed class BrokerServer(NodeContext node)
         new IsrReports(node, controller).Start();
         _logs = new LogManager(node, storage.Directories);
         _logs.Start();
+        sickness.Start();
+        _ = new Scrubber(node).Run();
         node.Tiers.Start(node.Self, controller);
         foreach (var directory in storage.All)
         {
@@ -178,6 +183,25 @@ internal sealed class BrokerServer(NodeContext node)
             });
         }
         return endpoints;
+    }
+
+    private SicknessWatch WatchSickness(IReadOnlyList<LogDirectory> directories)
+    {
+        var sickness = new SicknessWatch(node, _partitions!.Fetchers, SendHeartbeat);
+        var repairs = new ReplicaRepairs(node, SendHeartbeat);
+        foreach (var directory in directories)
+        {
+            directory.Listen(repairs);
+        }
+        _membership!.AddSickness = request =>
+        {
+            sickness.AddTo(request);
+            repairs.AddTo(request);
+        };
+        _membership.Answered = sickness.OnResponse;
+        return sickness;
+
+        void SendHeartbeat() => node.Shard.Post(_membership!, 0);
     }
 
     private void OnDiskChecked()

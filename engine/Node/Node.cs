@@ -55,6 +55,12 @@ internal sealed class Node
     /// <summary>The replicas on this node. The table is empty before the node has booted.</summary>
     public PartitionTable Partitions => _context.Partitions;
 
+    /// <inheritdoc cref="ReplicaIdentity.Demoted"/>
+    internal int? Demoted => _context.Self.Demoted;
+
+    /// <inheritdoc cref="PeerSilence.IsDeposed"/>
+    internal bool IsDeposed => _context.Self.Silence.IsDeposed;
+
     internal bool IsStopping => _isStopping;
 
     internal MetadataQuorum? Quorum => _quorum;

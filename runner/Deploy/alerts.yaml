@@ -105,6 +105,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A certificate of {{ $labels.instance }} ends soon, or has ended. Its log names the listener."
+      - alert: TestbedBrokerSick
+        expr: testbed_problem{kind=~"broker-demoted|disk-slow"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports a stalled or slow broker. testbed health names it and the cause."
       - alert: TestbedDiskFull
         expr: testbed_problem{kind="disk-full"} > 0
         labels: {severity: critical}

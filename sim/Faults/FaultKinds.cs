@@ -39,6 +39,7 @@ internal static class FaultKinds
         new(IndexRot.Named, typeof(IndexRot), 3, IndexRot.Draw),
         new(LeaderAhead.Named, typeof(LeaderAhead), 0, LeaderAhead.Draw) { IsOfFeature = true },
         new(SpoiledFiles.Named, typeof(SpoiledFiles), 0, SpoiledFiles.Draw) { IsOfFeature = true },
+        new(HungDisk.Named, typeof(HungDisk), 0, HungDisk.Draw) { IsOfFeature = true },
         new(SlowDisk.Named, typeof(SlowDisk), 3, SlowDisk.Draw),
         new(IoErrorOnce.Named, typeof(IoErrorOnce), 3, IoErrorOnce.Draw),
         new(DeadDisk.Named, typeof(DeadDisk), 1, DeadDisk.Draw),

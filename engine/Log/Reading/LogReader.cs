@@ -6,7 +6,7 @@ namespace Testbed.Log;
 /// Finds the file range of complete batches for a fetch. A fetch near the log end starts at a cached batch
 /// position. A sequential reader costs one extra header read per fetch, which caches its next position. Any
 /// other fetch uses the index and scans a few kilobytes. <see cref="SliceCheck"/> validates the batches that
-/// this process has neither written nor checked before.
+/// this process has neither written nor checked lately.
 /// </summary>
 internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader loader, LeaderEpochs epochs)
 {
@@ -33,17 +33,24 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
             var before = segment.Checked;
             var status = segment.IsLoaded ? IoStatus.Ok : await loader.Load(segment);
             var found = status == IoStatus.Ok ? await ReadIn(segment, request) : Finding.Failed(status);
-            var damage = found.Kind switch
+            var inSlice =
+                found.Kind == FindingKind.Bytes ? await _check.Run(segment, found.Start, found.End, from)
+                    : null;
+            var damage = found.Kind == FindingKind.Damaged
+                ? $"no valid record batch at position {found.Start} of {_check.Describe(segment)}"
+                : inSlice?.Words;
+            if (inSlice?.Start.Position > found.Start && segment.Checked == before)
             {
-                FindingKind.Bytes => await _check.Run(segment, found.Start, found.End, from),
-                FindingKind.Damaged =>
-                    $"no valid record batch at position {found.Start} of {_check.Describe(segment)}",
-                _ => null,
-            };
+                shard.Trace.Mark("sound-part-served");
+                (found, damage) = (found with { End = inSlice.Start.Position, IsLimited = true }, null);
+            }
             if (found.Kind == FindingKind.Bytes && damage is null)
             {
                 segment.UnreadableAt = segment.UnreadableAt == from ? null : segment.UnreadableAt;
-                await CacheReadEnd(segment, found.End);
+                if (inSlice is null)
+                {
+                    await CacheReadEnd(segment, found.End);
+                }
                 return new LogSlice(IoStatus.Ok, Range(segment, found), UpperBound(segment, found.End), pin)
                 {
                     IsLimited = found.IsLimited,
@@ -82,6 +89,21 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
             : LogSlice.Nothing;
     }
 
+    /// <summary>Returns the end offset of a slice's last batch; null if that cannot be read.</summary>
+    public async EngineTask<Offset?> OffsetAfter(LogSlice slice)
+    {
+        var (file, start, count) = slice.Range;
+        var walker = new BatchWalker(shard, store.Disk, file, (int)start, shard.Knobs.SegmentWalkBytes);
+        Offset? end = null;
+        while (walker.Position < start + count && await walker.Peek((int)start + count) is { } batch)
+        {
+            end = batch.EndOffset;
+            walker.Advance(batch);
+        }
+        walker.Release();
+        return end;
+    }
+
     /// <summary>Fails the read. The corruption is logged only once per segment.</summary>
     private LogSlice Damaged(Segment segment, string damage)
     {
@@ -91,6 +113,7 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
             shard.Trace.Emit(new LogDamageFound(store.Partition, segment.Damage));
         }
         segment.IsDamageReported = true;
+        store.LogDir.OnDamageFound(store.Partition);
         return new LogSlice(IoStatus.Failed, default, default, null) { Damage = damage };
     }
 

@@ -6,8 +6,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Detects disk corruption by validating batches the first time they are served after their segment was
-/// opened. The CRC does not cover the base offset, size and leader epoch, so clients cannot verify these
+/// Detects disk corruption by validating the batches of a fetch, unless they were written or validated
+/// lately. The CRC does not cover the base offset, size and leader epoch, so clients cannot verify these
 /// fields. They are compared with the adjacent batches instead.
 /// </summary>
 internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epochs)
@@ -16,11 +16,12 @@ internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epoc
 
     /// <summary>
     /// Validates the bytes [start, end) of an open segment for a fetch at offset <paramref name="from"/>.
-    /// Returns an error message, or null.
+    /// Returns null if they are sound.
     /// </summary>
-    public async EngineTask<string?> Run(Segment segment, int start, int end, Offset from)
+    public async EngineTask<SliceDamage?> Run(Segment segment, int start, int end, Offset from)
     {
         var known = segment.Checked;
+        known.ForgetOld(shard.Now);
         if (known.Covers(start, end))
         {
             return null;
@@ -44,7 +45,8 @@ internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epoc
         walker.Release();
         if (what is not null)
         {
-            return $"the batch at byte {last.Position} of {Describe(segment)} {what}";
+            return new($"the batch at byte {last.Position} of {Describe(segment)} {what}", last.Position,
+                last.Sound);
         }
         if (end == written && !isActive)
         {
@@ -59,25 +61,31 @@ internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epoc
 
     private async EngineTask<Finding> Walk(BatchWalker walker, Segment segment, int end, Offset from)
     {
-        var found = new Finding(walker.Position, segment.BaseOffset, null);
+        var found = new Finding(walker.Position, segment.BaseOffset, null, new(from, walker.Position));
         var epoch = LeaderEpoch.None;
         Dictionary<ProducerId, Offset>? open = null;
         while (walker.Position < end)
         {
+            var latest = epoch == LeaderEpoch.None ? from : found.End;
+            var here = new OffsetPosition(latest, walker.Position);
             if (await walker.Peek(end) is not { } batch)
             {
-                return found with { What = "cannot be read or has an invalid size" };
+                return new(walker.Position, latest, "cannot be read or has an invalid size", here);
             }
             var bytes = await walker.Bytes(batch);
-            var latest = epoch == LeaderEpoch.None ? from : found.End;
             var isOutOfPlace = !segment.CanHold(batch, found.End)
                 || batch.Epoch < epoch
                 || batch.Epoch > epochs.Latest
                 || (batch.BaseOffset > latest && !store.MayHaveGap(batch.BaseOffset));
-            found = new Finding(walker.Position, batch.EndOffset, isOutOfPlace ? Wrong : null);
+
+            // If two neighbours contradict each other, either may be the wrong one.
+            found = isOutOfPlace
+                ? new(walker.Position, batch.EndOffset, Wrong, found.Sound)
+                : new(walker.Position, batch.EndOffset, null, here);
             if (!BatchCheck.IsBatch(bytes.Span))
             {
-                found = found with { What = "has a wrong checksum" };
+                found = found with { What =
+                    bytes.IsEmpty ? "cannot be read" : "has a wrong checksum", Sound = here };
             }
             if (found.What is not null)
             {
@@ -122,5 +130,12 @@ internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epoc
     /// <param name="Position">The file position of the last batch checked.</param>
     /// <param name="End">The end offset of that batch. The next batch must not start below it.</param>
     /// <param name="What">The error message, or null if the batch is valid.</param>
-    private readonly record struct Finding(int Position, Offset End, string? What);
+    /// <param name="Sound">The bytes before this place are valid, whatever the next batch says.</param>
+    private readonly record struct Finding(int Position, Offset End, string? What, OffsetPosition Sound);
 }
+
+/// <summary>The first damage in a slice.</summary>
+/// <param name="Words">The error message.</param>
+/// <param name="Position">The batch at which it shows.</param>
+/// <param name="Start">Where the damage may begin, with the offset that the batches before it end at.</param>
+internal sealed record SliceDamage(string Words, int Position, OffsetPosition Start);

@@ -222,6 +222,20 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     internal sealed class CheckedRanges(int rangesMax)
     {
         private readonly List<(int Start, int End)> _ranges = [];    // ascending, never adjacent
+        private Instant _emptiedAt;
+
+        /// <summary>Bytes can rot at any time, so all ranges are forgotten regularly.</summary>
+        public void ForgetOld(Instant now)
+        {
+            const long TrustMs = 30_000;
+            if (now.MsSince(_emptiedAt) >= TrustMs)
+            {
+                Forget();
+                _emptiedAt = now;
+            }
+        }
+
+        public void Forget() => _ranges.Clear();
 
         public bool Covers(int start, int end)
         {
@@ -268,7 +282,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
         /// <summary>Returns a copy that covers only the bytes before <paramref name="end"/>.</summary>
         public CheckedRanges UpTo(int end)
         {
-            var kept = new CheckedRanges(rangesMax);
+            var kept = new CheckedRanges(rangesMax) { _emptiedAt = _emptiedAt };
             foreach (var (start, rangeEnd) in _ranges)
             {
                 if (start < end)

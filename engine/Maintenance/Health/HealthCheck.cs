@@ -29,6 +29,11 @@ internal sealed record HealthCheck(string Summary, List<ClusterProblem> Problems
 
     public IReadOnlyList<UncheckedPart> Unchecked { get; private init; } = [];
 
+    /// <summary>
+    /// What the brokers have found that no restart mends, and that no procedure should wait for.
+    /// </summary>
+    public IReadOnlyList<ClusterProblem> Warnings { get; private init; } = [];
+
     public IEnumerable<BrokerDescription> Running => Brokers.Where(static it => !it.IsFenced);
 
     /// <summary>The ids of all brokers and voters, in ascending order.</summary>
@@ -125,17 +130,20 @@ internal sealed record HealthCheck(string Summary, List<ClusterProblem> Problems
             .Where(IsKept)
             .Concat(HealthRules.OfBrokers(cluster))
             .Concat(answers.SelectMany(OfBroker).Where(IsKept));
+        var isWarning =
+            ofNodes.ToLookup(static it => it.Kind is NodeTrouble.WithoutEffect or NodeTrouble.SchemaSkipped);
         var ofPartitions = HealthRules.OfPartitions(troubled, configs);
         return new(
             $"{running.Count} of {cluster.Brokers.Count} brokers, "
                 + $"{topics.Sum(static topic => topic.Partitions.Count)} partitions"
                 + (quorum.IsOk ? $", controller {quorum.Value.Leader} is active" : ""),
-            [.. HealthRules.OfQuorum(quorum), .. ofNodes, .. hidden, .. ofPartitions, .. losses])
+            [.. HealthRules.OfQuorum(quorum), .. isWarning[false], .. hidden, .. ofPartitions, .. losses])
         {
             ClusterId = cluster.Id,
             Brokers = cluster.Brokers,
             Quorum = quorum.Value,
             Topics = topics,
+            Warnings = [.. isWarning[true]],
             Checkups = checkups,
             Unchecked =
                 [.. controllers.SelectMany(static it => it.Unchecked), .. OfObservers(cluster, quorum.Value)],

@@ -34,7 +34,7 @@ internal static class HealthRules
         ClusterProblem.Unavailable, ClusterProblem.UnderMinIsr, ClusterProblem.UnderReplicated,
         NodeTrouble.ReplicaLacksRoom, NodeTrouble.LoginFailing, NodeTrouble.CertificateExpired,
         NodeTrouble.RestartBlocked, HangingTransactions.Kind, NodeTrouble.WithoutEffect,
-        NodeTrouble.SchemaSkipped,
+        NodeTrouble.SchemaSkipped, NodeTrouble.DiskSlow, NodeTrouble.BrokerDemoted,
         ClusterProblem.ClusterUnknown, ClusterProblem.QuorumUnknown, ClusterProblem.TopicsUnknown,
         ClusterProblem.DirectoriesUnknown,
     ];

@@ -97,7 +97,8 @@ internal sealed class ProcedureSteps(ProcedureRun run, HealthWaits health)
         var outcomes = Queries.Require(
             await Queries.Admin.Partitions.ElectLeaders(LeaderElectionType.Preferred, null, TimeoutMs));
         var failed =
-            outcomes.Where(static it => it.Error is not (ErrorCode.None or ErrorCode.ElectionNotNeeded));
+            outcomes.Where(static it => it.Error is not (ErrorCode.None or ErrorCode.ElectionNotNeeded)
+            && it.Message?.EndsWith(UnfitLeaders.Cordoned, StringComparison.Ordinal) != true);
         if (failed.FirstOrDefault() is not { } first)
         {
             return null;

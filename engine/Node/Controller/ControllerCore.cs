@@ -29,9 +29,11 @@ internal sealed class ControllerCore
     {
         _settings = settings;
         Image = committed.Copy();
+        var heartbeatMs = settings.File.Get(Setting.Controller.BrokerHeartbeatIntervalMs);
         Sessions = new BrokerSessions(settings.SessionTimeoutMs)
         {
-            HeartbeatIntervalMs = settings.File.Get(Setting.Controller.BrokerHeartbeatIntervalMs),
+            HeartbeatIntervalMs = heartbeatMs,
+            Sick = new(heartbeatMs, !settings.File.IsGiven(Setting.Controller.BrokerSessionTimeoutMs)),
         };
         Sessions.Begin(Image, logEnd, now);
     }

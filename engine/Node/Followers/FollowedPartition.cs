@@ -71,8 +71,11 @@ internal sealed class FollowedPartition(
     /// <summary>True when the replica is configured as throttled and is outside the ISR (KIP-73).</summary>
     public bool IsThrottled =>
         partition.Settings.ThrottledFollowers.Contains(partition.Name.Partition, node.Settings.NodeId)
-        && node.Image.Topic(partition.TopicId)?.Partitions[partition.Name.Partition] is { } image
-        && !image.Isr.Contains(node.Settings.NodeId.Value);
+        && !IsInSync;
+
+    /// <summary>Also true for a topic that has just been deleted.</summary>
+    public bool IsInSync => node.Image.Topic(partition.TopicId)?.Partitions[partition.Name.Partition].Isr
+        .Contains(node.Settings.NodeId.Value) != false;
 
     /// <summary>
     /// Called after each response. Success resets the backoff, and failure delays the next fetch.

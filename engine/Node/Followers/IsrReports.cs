@@ -55,13 +55,18 @@ internal sealed class IsrReports(NodeContext node, ControllerLink controller)
     /// <summary>Checks for lagging followers. Runs twice per replica.lag.time.max.ms.</summary>
     void IWork.Run(long token)
     {
+        CheckAll();
+        Arm();
+    }
+
+    public void CheckAll()
+    {
         foreach (var partition in node.Partitions.All.Where(static partition => partition.IsLeader))
         {
             partition.OnReplicasChanged();
             _due.Add((partition.TopicId, partition.Name.Partition));
         }
         Ask();
-        Arm();
     }
 
     private void Arm() => node.Shard.SetTimer(

@@ -27,6 +27,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     private BrokerConnection _connection = Connect(node, leader);
     private FollowerSocket? _socket;    // of the connection that has brought the last response
     private bool _isWaiting;    // a fetch is in flight and may wait for replica.fetch.wait.max.ms
+    private Instant _dueAt = Instant.Never;    // of the first fetch that the leader has not answered
     private bool _isRunning;
     private bool _isClosed;
 
@@ -35,6 +36,15 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     public bool IsEmpty => _partitions.Count == 0;
 
     public bool HasEnded => _isClosed && !_isRunning;
+
+    /// <summary>How late the leader is. Null if it is late, but this replica could not take over.</summary>
+    public Slowness? LeaderSlowness => (_dueAt < node.Shard.Now ? node.Shard.Now.MsSince(_dueAt) : 0) switch
+    {
+        < DelayMeter.SlightWaitMs => Slowness.None,
+        _ when !_partitions.Values.Any(static it => it.IsInSync) => null,
+        < DelayMeter.StallMs => Slowness.Slight,
+        _ => Slowness.Stalled,
+    };
 
     private FollowerFetchList Next => field ??= new(node, _partitions.Values, _session);
 
@@ -99,7 +109,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     {
         if (_isWaiting && !_isClosed)
         {
-            _isWaiting = false;
+            (_isWaiting, _dueAt) = (false, Instant.Never);
             _connection.Close();
             _connection = Connect(node, leader);
         }
@@ -150,11 +160,12 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         request.MaxWaitMs = waitMs;
         var terms =
             new RequestOptions(waitMs + _timeoutMs, FirstVersionWithTopicIds) { BorrowsBuffer = true };
-        _isWaiting = true;
+        (_isWaiting, _dueAt) = (true, Instant.Min(_dueAt, node.Shard.Now.PlusMs(waitMs)));
         var outcome = await _connection.Send<FetchResponse>(request, terms);
         var isInterrupted = !_isWaiting;
         _isWaiting = false;
         _session.OnResponse(outcome.TryResponse(out var response) ? response : null);
+        _dueAt = response is null && outcome.Reason != CloseReason.Authentication ? _dueAt : Instant.Never;
         if (response is null || response.ErrorCode != ErrorCode.None)
         {
             outcome.Buffer?.Release();

@@ -14,6 +14,9 @@ internal sealed class ReplicaFetchers(NodeContext node)
     private readonly Dictionary<(Uuid Topic, int Index), int> _leaders = [];    // of followed partitions
     private bool _isStopped;
 
+    public IEnumerable<(int Broker, Slowness? Slowness)> Leaders =>
+        _byLeader.Select(static it => (it.Key, it.Value.LeaderSlowness));
+
     /// <summary>Moves a partition to the fetcher for its leader in the given epoch.</summary>
     public void Follow(Partition partition, NodeId leader, LeaderEpoch epoch)
     {

@@ -30,6 +30,7 @@ internal sealed class ActiveController : IMetadataWatcher, IWork
     private readonly SortedDictionary<ApiKey, Func<IRequest, EngineTask<IResponse>>> _ofQuorum = [];
     private readonly SortedDictionary<ApiKey, Func<IRequest, IResponse, EngineTask<IResponse?>>> _rest = [];
     private readonly BrokerMonitors _lifelines;
+    private readonly StalledController _stall;
     private ControllerCore? _core;    // null unless this node leads
     private LeaderEpoch _epoch;       // the quorum epoch that this node leads
     private Instant _reportsDue;      // when the brokers' first heartbeats are due
@@ -49,9 +50,13 @@ internal sealed class ActiveController : IMetadataWatcher, IWork
         _quorum = quorum;
         var listenerName = settings.File.Get(Setting.Network.InterBrokerListenerName);
         _lifelines = new BrokerMonitors(shard, listenerName, OnLost);
+        _stall = new(
+            shard, quorum, () => _core?.Sessions.Sick.AreOtherDisksSlow(self.Id.Value, shard.Now) == true);
         metadata.Watch(this);
         OnChanged([]);
     }
+
+    internal Demotion? Demotion => _core?.Sessions.Sick.Current;
 
     /// <summary>Whether the controller handles this API.</summary>
     public bool Takes(ApiKey api) => _rules.ContainsKey(api) || _ofQuorum.ContainsKey(api);
@@ -193,7 +198,7 @@ internal sealed class ActiveController : IMetadataWatcher, IWork
         {
             return null;
         }
-        var before = core.Image;
+        var (before, demoted) = (core.Image, Demotion?.Broker);
         var decision = core.Decide(_quorum.LogEnd, draft =>
         {
             draft.Access = access;
@@ -201,6 +206,11 @@ internal sealed class ActiveController : IMetadataWatcher, IWork
         });
         (_shard.Trace as IDecisionWatcher)?.OnDecided(
             new ControllerStep(request, access, decision.Response as IResponse, before, core.Image));
+        TellDemotion(demoted);
+        if (decision.Records.Count > 0)
+        {
+            _stall.OnAppend();
+        }
         StaleMarks.Tell(_shard.Trace, decision.Response as IResponse);
         var facts = new DecisionFacts(decision.Records, before, core.Image, _self.Id);
         var outcome = decision.Records.Count > 0
@@ -212,6 +222,18 @@ internal sealed class ActiveController : IMetadataWatcher, IWork
         }
         facts.Tell(_shard.Trace);
         return decision.Response;
+    }
+
+    private void TellDemotion(int? before)
+    {
+        if (before != Demotion?.Broker && before is { } returned)
+        {
+            _shard.Trace.Emit(new DemotionChanged(returned, null));
+        }
+        if (before != Demotion?.Broker && Demotion is { } demotion)
+        {
+            _shard.Trace.Emit(new DemotionChanged(demotion.Broker, demotion));
+        }
     }
 
     /// <summary>

@@ -50,6 +50,11 @@ internal sealed class BrokerMembership(
     /// <summary>Adds to a registration which records the broker has kept.</summary>
     internal Action<BrokerRegistrationRequest>? AddEvidence { get; init; }
 
+    /// <summary>Adds to a heartbeat what is slow or damaged.</summary>
+    internal Action<BrokerHeartbeatRequest>? AddSickness { get; set; }
+
+    internal Action<BrokerHeartbeatResponse>? Answered { get; set; }
+
     /// <summary>Describes the logs of the partitions without a leader.</summary>
     internal Func<List<BrokerHeartbeatRequestLogEnd>>? LogEnds { get; init; }
 
@@ -313,6 +318,7 @@ internal sealed class BrokerMembership(
             else if (response is { ErrorCode: ErrorCode.None } && !(response.IsFenced && IsActive))
             {
                 SessionRenewed?.Invoke(sentAt);    // not if the broker has missed that it was fenced
+                Answered?.Invoke(response);
             }
         }
         while (_isHeartbeatDue && !_isLeaving);
@@ -357,6 +363,7 @@ internal sealed class BrokerMembership(
                     .Select(static directory => directory.Id).Order(),
             ],
         };
+        AddSickness?.Invoke(request);
         return controller.Ask<BrokerHeartbeatResponse>(request, timeoutMs);
     }
 }

@@ -29,6 +29,7 @@ internal sealed class ControllerLink : IMetadataWatcher
     private BrokerConnection? _connection;    // to the remote controller
     private BrokerConnection? _forwarding;
     private NodeId _connectedTo = NodeId.None;
+    private int _failureCount;    // since the disk has stalled
 
     /// <param name="shard">Provides the network and timers.</param>
     /// <param name="metadata">Provides the active controller's id.</param>
@@ -50,6 +51,14 @@ internal sealed class ControllerLink : IMetadataWatcher
             ? $"{voter.Key.Node} at {endpoint.Address}"
             : $"{voter.Key.Node}"));
 
+    /// <summary>
+    /// A node with a stalled disk learns of no new controller, but must tell it so. It tries each voter.
+    /// </summary>
+    private NodeId Target => _quorum.Waits.OldestMs >= DelayMeter.StallMs && _failureCount > 0
+        && _quorum.Voters.Voters is [_, ..] voters && _quorum.LiveLeader != _quorum.Self.Node
+            ? voters[_failureCount % voters.Count].Key.Node
+            : _metadata.Controller;
+
     public void OnChanged(IReadOnlyCollection<Uuid> topics) => LeaveFormerController();
 
     /// <summary>
@@ -58,7 +67,7 @@ internal sealed class ControllerLink : IMetadataWatcher
     /// </summary>
     private void LeaveFormerController()
     {
-        if (_connectedTo != _metadata.Controller)
+        if (_connectedTo != Target)
         {
             _ = CloseLater(_connection);
             _ = CloseLater(_forwarding);
@@ -91,13 +100,14 @@ internal sealed class ControllerLink : IMetadataWatcher
         var attemptMaxMs = access.Who is null ? _shard.Knobs.FirstControllerAttemptMs : ForwardedAttemptMaxMs;
         while (_metadata.Problem is null && _shard.Now < deadline)
         {
-            var response = _own is not null && _metadata.Controller == _quorum.Self.Node
+            var response = _own is not null && Target == _quorum.Self.Node
                 ? await _own.Respond(request, access)
                 : await AskThere(request, access, Instant.Min(deadline, _shard.Now.PlusMs(attemptMaxMs)));
             if (response is not null)
             {
                 return (TResponse)response;
             }
+            _failureCount = _quorum.Waits.OldestMs >= DelayMeter.StallMs ? _failureCount + 1 : 0;
             attemptMaxMs = long.Max(attemptMaxMs, AttemptMaxMs);
             await _shard.Delay(RetryMs);
         }
@@ -135,13 +145,13 @@ internal sealed class ControllerLink : IMetadataWatcher
     /// <summary>Points a connection at the controller. Returns null while its address is unknown.</summary>
     private BrokerConnection? Renew(ref BrokerConnection? connection)
     {
-        if (_quorum.Voters.Find(_metadata.Controller) is not { Endpoints: [var endpoint, ..] }
-            || _quorum.Avoids(_metadata.Controller, endpoint.Address))
+        if (_quorum.Voters.Find(Target) is not { Endpoints: [var endpoint, ..] }
+            || _quorum.Avoids(Target, endpoint.Address))
         {
             return null;
         }
         LeaveFormerController();    // another watcher may send a request before OnChanged runs
-        var address = _quorum.ServingAddress(_metadata.Controller) ?? endpoint.Address;
+        var address = _quorum.ServingAddress(Target) ?? endpoint.Address;
         if (connection is null || connection.Address != address)
         {
             connection?.Close();
@@ -154,7 +164,7 @@ internal sealed class ControllerLink : IMetadataWatcher
                 SetupTimeoutMs = AttemptMaxMs,
             };
             connection = new BrokerConnection(_shard, address, options);
-            _connectedTo = _metadata.Controller;
+            _connectedTo = Target;
         }
         return connection;
     }

@@ -141,6 +141,8 @@ internal sealed class PartitionLifecycle : IMetadataWatcher, ILogDirectoryListen
         }
     }
 
+    public ReplicaFetchers Fetchers => _fetchers;
+
     /// <summary>Stops the moves between log directories and the replica fetchers.</summary>
     public async EngineTask StopCopying()
     {

@@ -123,6 +123,8 @@ internal sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
 
     internal Offset FlushedEnd => _log.WrittenEnd;
 
+    internal WriteWaits Waits => _log.Waits;
+
     /// <summary>The total size of the batches delivered to the listener since this process started.</summary>
     public long CommittedBytes => _committed.DeliveredBytes;
 
@@ -249,6 +251,8 @@ internal sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
         return isTaken;
     }
 
+    internal void Resign() => Do(core => core.Resign(_shard.Now));
+
     /// <summary>
     /// Resigns leadership if there are other voters, stops taking part in the quorum, and flushes the log.
     /// Returns false if the flush fails.
@@ -257,7 +261,7 @@ internal sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
     {
         if (Voters.Count > 1)
         {
-            Do(core => core.Resign(_shard.Now));
+            Resign();
         }
         _isStopped = true;
         await _effects.WhenIdle();

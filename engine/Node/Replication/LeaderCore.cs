@@ -160,7 +160,8 @@ internal sealed class LeaderCore
             // Also wait for caught-up replicas that are not in the ISR yet. A replica can join only after it
             // reaches the high watermark, so the high watermark must not run ahead of it.
             if (IsMember(follower.Broker)
-                || (follower.IsCaughtUp(_end, now, terms.LagMaxMs) && IsActive(follower)))
+                || (follower.IsCaughtUp(_end, now, terms.LagMaxMs) && IsActive(follower)
+                    && follower.Broker != terms.Demoted))
             {
                 committed = Offset.Min(committed, follower.End);
             }
@@ -186,6 +187,10 @@ internal sealed class LeaderCore
         var lagMaxMs = terms.LagMaxMs;
         var wanted = Assignment.Isr.Where(StaysInSync).Concat(
             _followers.Where(ComesIn).Select(static follower => follower.Broker)).ToList();
+        if (terms.Demoted is { } demoted && demoted != _self && wanted.Count > terms.MinInSync)
+        {
+            wanted.Remove(demoted);
+        }
         Proposed = wanted.SequenceEqual(Assignment.Isr) ? null : wanted;
         return Proposed;
 
@@ -286,4 +291,8 @@ internal sealed record Assignment(
 /// <param name="LagMaxMs">replica.lag.time.max.ms: a follower that lags for longer leaves the ISR.</param>
 /// <param name="MinInSync">min.insync.replicas, capped at the replica count: no record is committed while the
 /// ISR is smaller.</param>
-internal readonly record struct LeaderSettings(long LagMaxMs, int MinInSync);
+internal readonly record struct LeaderSettings(long LagMaxMs, int MinInSync)
+{
+    /// <summary>A sick broker, which is in the ISR only if min.insync.replicas needs it.</summary>
+    public int? Demoted { get; init; }
+}

@@ -109,6 +109,9 @@ internal sealed class Partition : ILogListener
     /// <summary>True if the disk had no room for the records of the last response from a leader.</summary>
     internal bool HasRefusedCopies { get; set; }
 
+    /// <summary>Until this time, a repair or another leader may soon serve the damaged records.</summary>
+    internal Instant RepairDue { get; set; }
+
     /// <summary>True when this node leads and the ISR is large enough to commit records.</summary>
     public bool HasEnoughInSync => Leading?.HasEnoughInSync(Terms) ?? false;
 
@@ -126,7 +129,8 @@ internal sealed class Partition : ILogListener
     /// <summary>Below min.insync.replicas, replicas that have left the ISR stay eligible (KIP-966).</summary>
     private bool MayElectOutsideIsr => !HasEnoughInSync || Settings.AllowsUncleanElection;
 
-    private LeaderSettings Terms => new(_self.LagMaxMs, Settings.MinInSyncReplicas);
+    private LeaderSettings Terms =>
+        new(_self.LagMaxMs, Settings.MinInSyncReplicas) { Demoted = _self.Demoted };
 
     /// <summary>
     /// Returns the place in which a replica on this disk keeps its log end across restarts.

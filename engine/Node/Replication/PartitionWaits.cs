@@ -127,11 +127,16 @@ internal sealed class PartitionWaits(Partition partition, IShard shard)
     internal void Fail(ErrorCode error)
     {
         partition.Resting.Rouse();
-        _written.Fail(error);
-        _committed.Fail(error);
+        FailAppends(error);
         _deletions.WakeAll();
         Wake(_followers);
         Wake(_readers);
+    }
+
+    internal void FailAppends(ErrorCode error)
+    {
+        _written.Fail(error);
+        _committed.Fail(error);
     }
 
     private List<IPartitionWatcher> Watchers(bool isFollower) => isFollower ? _followers : _readers;

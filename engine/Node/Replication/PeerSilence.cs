@@ -19,7 +19,12 @@ internal sealed class PeerSilence(IShard shard)
     /// <summary>The time for which a follower's fetch may wait at the leader.</summary>
     public long FetchWaitMs { get; set; }
 
-    public bool LacksController => shard.Now > _sessionEnd;
+    /// <summary>
+    /// True if this broker is demoted, but its stalled disk keeps it from learning the new leaders.
+    /// </summary>
+    public bool IsDeposed { get; set; }
+
+    public bool LacksController => shard.Now > _sessionEnd || IsDeposed;
 
     /// <summary>Called when the controller has accepted a heartbeat that was sent at that time.</summary>
     public void OnSessionRenewed(Instant sentAt, long sessionMs) =>
@@ -32,7 +37,7 @@ internal sealed class PeerSilence(IShard shard)
     {
         foreach (var follower in followers)
         {
-            if (_fetchedAt.TryGetValue(follower.Broker, out var at)
+            if (!IsDeposed && _fetchedAt.TryGetValue(follower.Broker, out var at)
                 && shard.Now.MsSince(at) <= _sessionMs + FetchWaitMs)
             {
                 return false;

@@ -30,6 +30,11 @@ internal sealed class ReplicaIdentity(
 
     internal PeerSilence Silence { get; } = new(shard);
 
+    internal FollowerDelays Delays { get; } = new(shard);
+
+    /// <summary>The follower that stays out of each ISR which can do without it.</summary>
+    internal int? Demoted { get; set; }
+
     public bool IsActive(int broker, long brokerEpoch) => isActive(broker, brokerEpoch);
 
     /// <summary>Notifies the watcher of all later leadership changes.</summary>
@@ -51,6 +56,9 @@ internal interface IIsrKeeper
     /// Called by a partition when a replica fetches that may join the ISR, or must leave it for lack of room.
     /// </summary>
     void OnOutOfSyncFetch(Partition partition);
+
+    /// <summary>Called while a broker is demoted, which may have to leave any ISR.</summary>
+    void CheckAll();
 }
 
 /// <summary>Is notified when this node gains or loses the leadership of a partition.</summary>

@@ -94,13 +94,17 @@ internal sealed class NodeContext
 
     internal Func<IEnumerable<NodeTrouble>> RegistryTroubles { get; set; } = static () => [];
 
+    /// <summary>The broker that this node has demoted, while it is the active controller.</summary>
+    internal Func<Demotion?> Demotion { get; set; } = static () => null;
+
     /// <summary>All troubles except those of replicas that are not open.</summary>
     internal IEnumerable<NodeTrouble> Troubles =>
     [
         .. NodeTrouble.OfDisks(Directories), .. HostTroubles(), .. Tasks.List(), .. TierTroubles.Of(Tiers),
         .. ShareTroubles(), .. Security.FailedLogins.List(), .. OwnPasswords.Troubles(this),
         .. HangingTransactions.Of(this), .. FalseProtections.Of(this), .. RegistryTroubles(),
-        .. State.Troubles(), .. NewProducers.Troubles(), .. Bounds.Refusals.Troubles(),
+        .. NodeTrouble.OfSickness(Directories, Demotion()), .. State.Troubles(), .. NewProducers.Troubles(),
+        .. Bounds.Refusals.Troubles(),
     ];
 
     /// <summary>The node-wide values and callbacks that the partitions use.</summary>

@@ -24,10 +24,18 @@ internal static class OwnClients
     /// <summary>The leader of a share partition writes to the group's dead-letter topic.</summary>
     public const string DeadLetters = "dead-letters";
 
+    /// <summary>A replica reads the copy of its damaged records, also from a follower.</summary>
+    public const string Repair = "testbed-repair";
+
+    /// <summary>Like a follower, such a reader needs no permission for the topic.</summary>
+    public static bool IsRepair(in RequestAccess access) =>
+        HasPurpose(access.ClientId, Repair) && access.Has(AclOperation.ClusterAction, AclResource.Cluster);
+
     /// <summary>The client id alone is not enough, because any client can send it.</summary>
     public static bool HaveSent(in RequestAccess access, IRequest request, MetadataImage image) =>
         ((HasPurpose(access.ClientId, Registry) && IsForRegistry(request, image))
             || (HasPurpose(access.ClientId, DeadLetters) && request is ProduceRequest)
+            || (HasPurpose(access.ClientId, Repair) && request is FetchRequest)
             || (HasPurpose(access.ClientId, ShareLag) && request is ListOffsetsRequest))
         && access.Has(AclOperation.ClusterAction, AclResource.Cluster);
 

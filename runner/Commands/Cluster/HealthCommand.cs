@@ -72,6 +72,7 @@ internal sealed class HealthCommand
                 var warnings = check.Topics is []
                     ? []
                     : await session.Maintain(it => WeakTopics.Find(it, check), cancel);
+                warnings.AddRange(check.Warnings);
                 warnings.RemoveAll(it => filter.Kinds.Contains(it.Kind));
                 progress.Clear();
                 Print(output, check, warnings, parsed.GetValue(_json));

@@ -121,6 +121,8 @@ internal sealed class ConsoleLog(NodeLog log) : ITraceListener
             ("storage", LogLevel.Information),
         ControllerAwaited or QuorumOfAnotherCluster or QuorumVoteWithheld or SettingWithoutEffect =>
             ("cluster", LogLevel.Warning),
+        DemotionChanged { Demotion: null } => ("cluster", LogLevel.Information),
+        DemotionChanged or StalledControllerResigned => ("cluster", LogLevel.Warning),
         NodeIdInUse or StoredVotersDiffer or ClusterIdUnset => ("cluster", LogLevel.Warning),
         DoubtfulAclFound => ("security", LogLevel.Warning),
         AcceptingPaused or SettingLowered => ("network", LogLevel.Warning),
@@ -145,6 +147,12 @@ internal sealed class ConsoleLog(NodeLog log) : ITraceListener
             LogWentOffline log when log.Reason == _failure => null,
             RegistryRecordSkipped it => $"the schema registry skips {it.Count} invalid records of "
                 + $"{RegistryService.Topic}. The first is at offset {it.Offset}: {it.Problem}",
+            DemotionChanged { Demotion: { } it } => $"{it.Words}. {it.Fix}.",
+            DemotionChanged it => $"broker {it.Broker} is no longer demoted.",
+            StalledControllerResigned it =>
+                $"this controller resigns, because a write has waited {it.WaitMs} ms for its disk.",
+            LogRepaired it => $"{Name(it.Partition)} is repaired: {it.Bytes} bytes at byte {it.Position} of "
+                + $"{it.File} are from another replica. Check the disk.",
             CleaningStopped cleaning => $"{Name(cleaning.Partition)} is not compacted: {cleaning.Reason}.",
             LogWentOffline log => $"{Name(log.Partition)} is offline here: {log.Reason}. Unless other "
                 + "brokers have its records, clients get KAFKA_STORAGE_ERROR for it; repair the disk or the "

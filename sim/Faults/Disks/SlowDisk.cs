@@ -15,18 +15,24 @@ internal sealed record SlowDisk(int Node, string Disk, long ExtraMs, long ForMs)
 {
     public const string Named = "slow-disk";
 
+    private const long UsualMsMax = 200;
+
     internal override string Kind => Named;
 
     internal override IReadOnlyList<int> Nodes => [Node];
 
     internal static Fault Draw(FaultDraw draw) =>
-        new SlowDisk(draw.Broker(), draw.Disk(), draw.Random.Between(1, 200), draw.LastingMs());
+        new SlowDisk(draw.Broker(), draw.Disk(), draw.Random.Between(1, UsualMsMax), draw.LastingMs());
 
     internal override void Begin(FaultInjector scene)
     {
         var world = scene.World;
         var chance = world.TimedStream(Named, Id);
         var endTicks = ExtraMs * Instant.TicksPerMs + 1;
+        if (ExtraMs > UsualMsMax)
+        {
+            scene.DiskOf(Node, Disk).StalledUntil = world.Now.PlusMs(ForMs);
+        }
         scene.Trouble(this, Node, Disk, ForMs, new DiskTrouble((in DiskRequest _) =>
         {
             // Cap the delay at the time when all faults end.

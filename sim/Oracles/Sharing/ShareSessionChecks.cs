@@ -166,6 +166,7 @@ internal sealed class ShareSessionChecks
             from part in topic.Partitions
             where part.ErrorCode == ErrorCode.NotLeaderOrFollower
             let known = _broker.Image.Topic(topic.TopicId)?.Partitions.ElementAtOrDefault(part.PartitionIndex)
+            where _broker.Find(new ShareKey("", topic.TopicId, part.PartitionIndex)) is not { IsCutOff: true }
             where known is not null && _broker.Image.Broker(known.Leader) is { IsFenced: false }
             select (known, part.CurrentLeader);
         foreach (var (known, told) in hints)

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Models.Histories;
@@ -75,7 +76,9 @@ internal sealed class UnsyncedIsLimited(Func<string, UnsyncedLimit> limitOf) : I
             // A replica that was removed from the node is exempt, even while the files of a new replica with
             // the same name are being created.
             var isThere = world.Node(node).View is not { } view || view.Find(old.Partition) is not null;
-            if (isThere && _durable.Missing(world, node, old.Partition, old.End - 1) is { } problem)
+            var wasStalled = world.Node(node).Disks.Any(it => it.StalledUntil.PlusMs(old.AgeMs) > world.Now);
+            if (isThere
+                && !wasStalled && _durable.Missing(world, node, old.Partition, old.End - 1) is { } problem)
             {
                 Fail(world, node, old.Partition, $"{old.End} was written {old.AgeMs} ms ago, {problem}");
             }

@@ -38,8 +38,11 @@ internal static class FaultSchedule
     {
         var damaged = plan with { Mode = SearchMode.Damage, Promises = PromiseScope.Safety };
         var faults = Draw(damaged with { Seed = random.Next() }).Concat(plan.Faults);
+        var scrubMs = $"{random.Between(1_000, 10_000)}";
         return damaged with
         {
+            Nodes = [.. plan.Nodes.Select(
+                it => it with { Settings = it.Settings.SetItem("log.scrub.interval.ms", scrubMs) })],
             Faults = [.. faults.DistinctBy(static fault => fault.Id).OrderBy(static fault => fault.AtMs)],
         };
     }

@@ -10,6 +10,7 @@ internal static class LastingFaultsDraw
 {
     private const int FirstSlowId = 3_100_001;
     private const int FirstLostId = 3_200_001;
+    private const int FirstSickId = 3_900_001;
 
     /// <summary>
     /// Slows down the disks of one node, or all links to it. The node first misses records, so that it needs
@@ -29,6 +30,25 @@ internal static class LastingFaultsDraw
         var absence = new ProcessCrash(node.Id, random.Between(1, 2_000));
         var faults = slow.Append(absence).Select((it, i) => it with { Id = FirstSlowId + i, AtMs = atMs });
         return With(plan, faults);
+    }
+
+    /// <summary>Hangs or slows the disks of one node, or freezes it, until the workload ends.</summary>
+    public static Plan SickNode(Plan plan, Prng random)
+    {
+        if (plan.Nodes.Count == 1)
+        {
+            return plan;
+        }
+        var node = plan.Nodes[random.Below(plan.Nodes.Count)];
+        var (atMs, isOnlySyncs) = (random.Below(plan.DurationMs / 3 + 1), random.Chance(1, 2));
+        var forMs = plan.DurationMs - atMs;
+        IEnumerable<Fault> sickness = random.Below(4) switch
+        {
+            0 => node.AllDisks.Select(disk => new SlowDisk(node.Id, disk, random.Between(200, 1_200), forMs)),
+            1 => [new Pause(node.Id, forMs)],
+            _ => node.AllDisks.Select(disk => new HungDisk(node.Id, disk, isOnlySyncs, forMs)),
+        };
+        return With(plan, sickness.Select((it, i) => it with { Id = FirstSickId + i, AtMs = atMs }));
     }
 
     /// <summary>Leaves a broker and a majority of the voters, which no operator may change.</summary>

@@ -132,6 +132,14 @@ internal static class PlanFeatures
         new("at-timeouts", OneIn: 3, AimDraw.AtTimeouts),
         new("quiet", OneIn: 12, ClusterFeatures.Quiet),
         new("slow-node", OneIn: 5, LastingFaultsDraw.SlowNode),
+        new("sick-node", OneIn: 6, LastingFaultsDraw.SickNode)
+        {
+            Marks =
+            [
+                new("fault.hung-disk", 500), new("broker-demoted", 500), new("demoted-follower-dropped", 500),
+                new("stalled-controller-resigned", 1_000), new("stalled-leader-deposed", 1_000),
+            ],
+        },
         new("lost-minority", OneIn: 4, LastingFaultsDraw.LostMinority)
         {
             Marks = [new("fault.lost-node", 500)],

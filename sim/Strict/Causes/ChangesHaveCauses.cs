@@ -35,6 +35,7 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
         {
             QuorumRoleChanged change => $"the node becomes {change.Role} in quorum epoch {change.Epoch}",
             BrokerChanged { IsActive: false } change => $"broker {change.Broker} is fenced",
+            DemotionChanged { Demotion: { } demotion } => demotion.Words,
             BrokerRegistering => "the broker registers again",
             PartitionChanged { Before: { } before, After: var after } change
                 when before.Isr.Except(after.Isr).Any(after.Replicas.Contains)

@@ -64,7 +64,7 @@ internal sealed class ConnectionsStayOpen(Cluster cluster, Disturbances disturba
     /// </summary>
     private Excuse ExcuseOfServer(BrokerMachine server, SimConnection connection, CloseReason reason)
     {
-        if (server.IsStopping || server.Running is null || connection.IsHalfOpen)
+        if (server.IsStopping || server.Running is null || connection.IsHalfOpen || server.IsDeposed)
         {
             return Excuse.Fault;
         }

@@ -117,6 +117,7 @@ internal static class BrokerDecisions
         (step.Term.Contacts[id], step.Term.PreviousEpochs[id]) = ((step.Now, -1), previous);
         step.Term.RelievedAt.Remove(id);
         step.Term.Room.OnRegistered(id);
+        step.Term.Sickness.OnRegistered(id);
     }
 
     private static void RequireDistrust(JudgedStep step, int id)
@@ -138,6 +139,7 @@ internal static class BrokerDecisions
         step.Term.Contacts[id.Value] = (step.Now, request.CurrentMetadataOffset);
         step.Term.PreviousEpochs.Remove(id.Value);    // the broker has saved its new epoch
         step.Term.Room.OnHeartbeat(request);
+        step.Term.Sickness.OnHeartbeat(step, request, response);
         JudgeHandOver(step, request);
         step.Require(
             (response.IsFenced, response.ShouldShutDown) == (after.IsFenced, isLeaving && after.IsFenced),
@@ -166,12 +168,26 @@ internal static class BrokerDecisions
     private static void JudgeHandOver(JudgedStep step, BrokerHeartbeatRequest request)
     {
         var (image, room, leader) = (step.After, step.Term.Room, request.BrokerId);
-        foreach (var it in request.FullLogDirs.Count > 0 ? PartitionsOf(image) : [])
+        var sickness = step.Term.Sickness;
+        var mayHandOver = request.FullLogDirs.Count + request.DamagedLogs.Count > 0
+            || request.RefusesLeadership
+            || sickness.Demoted >= 0;
+        foreach (var topic in mayHandOver ? image.Topics : [])
         {
-            step.Require(
-                it.Leader.Value != leader || !room.IsFull(image, it, leader)
-                    || !it.Isr.Any(id => step.IsConfirmed(id) && room.IsAmple(image, it, id)),
-                "a full leader must hand over to an in-sync replica with ample room");
+            foreach (var it in topic.Partitions)
+            {
+                var hasSuccessor = it.Isr.Any(id =>
+                    step.IsConfirmed(id)
+                        && room.IsAmple(image, it, id) && !sickness.IsUnfit(topic.Id, it, id));
+                var isJudged = it.Leader != NodeId.None
+                    && (it.Leader.Value == leader || it.Leader.Value == sickness.Demoted);
+                step.Require(
+                    it.Leader.Value != leader || !room.IsFull(image, it, leader) || !hasSuccessor,
+                    "a full leader must hand over to an in-sync replica with ample room");
+                step.Require(
+                    !isJudged || !sickness.IsUnfit(topic.Id, it, it.Leader.Value) || !hasSuccessor,
+                    "a demoted, cordoned or damaged leader must hand over to a fit replica");
+            }
         }
     }
 

@@ -32,5 +32,7 @@ internal sealed class ControllerTerm(BrokerMachine machine, Instant beganAt)
 
     public ReportedRoom Room { get; } = new();
 
+    public ReportedSickness Sickness { get; } = new();
+
     public Instant SilentSince(int broker) => Instant.Max(beganAt, Contacts.GetValueOrDefault(broker).At);
 }

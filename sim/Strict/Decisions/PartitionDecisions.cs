@@ -97,8 +97,9 @@ internal sealed class PartitionDecisions(
         var isPreferred = leader == after.Replicas[0] && (step.Request is ElectLeadersRequest
             || (step.Request is null
                 && step.Term.Machine.Setting("auto.leader.rebalance.enable") != "false"));
-        var isHandOver = step.Request is BrokerHeartbeatRequest && IsFull(old)
-            && step.Term.Room.IsAmple(step.After, after, leader);
+        var isHandOver = step.Request is BrokerHeartbeatRequest && !IsUnfit(leader)
+            && (IsUnfit(old) || (IsFull(old) && step.Term.Room.IsAmple(step.After, after, leader)));
+        Require(leader == old || !CanLead(old) || !IsUnfit(leader), "an unfit replica must not take over");
         Require(leader == old || !CanLead(old) || isPreferred || isHandOver, "a working leader must stay");
         Require(
             !IsElection || !IsFull(leader) || !CanLead(old) || IsFull(old),
@@ -209,6 +210,8 @@ internal sealed class PartitionDecisions(
     }
 
     private static IEnumerable<int> TargetsOf(PartitionImage it) => it.Replicas.Except(it.RemovingReplicas);
+
+    private bool IsUnfit(int id) => step.Term.Sickness.IsUnfit(step.After.Topic(topic)!.Id, after, id);
 
     private bool IsFull(int id) => step.Term.Room.IsFull(step.After, after, id);
 

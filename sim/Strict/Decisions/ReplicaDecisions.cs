@@ -163,9 +163,11 @@ internal static class ReplicaDecisions
                 (!isDone && isUnclean, ErrorCode.EligibleLeadersNotAvailable),
                 (!isDone && !isUnclean, ErrorCode.PreferredLeaderNotAvailable));
             var isFull = !isUnclean && step.Term.Room.IsFull(step.Before, before, wanted[0]);
+            var isUnfit = !isUnclean
+                && step.Term.Sickness.IsUnfit(step.Before.Topic(topic)!.Id, before, wanted[0]);
             var candidates = isUnclean ? before.Replicas : before.Isr.Except(before.Doubted);
             step.Require(
-                isDone || isFull || !wanted.Any(id => candidates.Contains(id)
+                isDone || isFull || isUnfit || !wanted.Any(id => candidates.Contains(id)
                     && step.IsConfirmed(id)
                     && ImageFacts.IsOnline(step.Before, before, id)),
                 $"the election in {topic}-{index} must find its candidate");

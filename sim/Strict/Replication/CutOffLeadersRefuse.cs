@@ -91,6 +91,7 @@ internal sealed class CutOffLeadersRefuse(Cluster cluster)
     public bool MayRefuse(ServedCall call, Assignment state) =>
         state.Replicas.Count > 1 && FollowersOf(call, state).All(it =>
             IsLost(call.Server, it)
+            || call.Server.IsDeposed
             || _silenceEndedAt.GetValueOrDefault((call.Server.Node.Shard!, it)) >= call.BeganAt);
 
     private bool IsLost(BrokerMachine leader, int follower) =>

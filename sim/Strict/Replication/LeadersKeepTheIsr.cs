@@ -127,6 +127,12 @@ internal sealed class LeadersKeepTheIsr(Cluster cluster, CutOffLeadersRefuse fet
         {
             var row = _rows[(node, leader.Name, id)];
             row.StuckSince = Instant.Never;    // the follower may be back before the next look
+            if (id == cluster.Machine(node.Value).Running!.Demoted
+                && proposed.Count >= leader.Settings.MinInSyncReplicas)
+            {
+                cluster.World.Trace.Mark(node, "demoted-follower-dropped");
+                continue;
+            }
             var isFull = LacksRoom(leader, id);
             cluster.World.Trace.Mark(node, isFull ? "full-follower-dropped" : "follower-lagged");
             if (row.End >= leader.Log.EndOffset

@@ -90,6 +90,9 @@ public sealed class SimDisk
     /// <summary>Whether a fault or an operator has ever changed a file.</summary>
     internal bool IsTampered { get; set; }
 
+    /// <summary>The end of the last fault under which a sync could take seconds.</summary>
+    internal Instant StalledUntil { get; set; }
+
     /// <summary>Whether a fault has ever made an operation fail.</summary>
     internal bool HasRefused { get; private set; }
 

@@ -20,7 +20,7 @@ public sealed class DeposedLeaderTests
     private static readonly TopicPartition Moved = new("t", 1);
     private static readonly TopicPartition Last = new("t", 2);
 
-    private readonly ClusterBench _bench = new(seed: 5, count: 4);
+    private readonly ClusterBench _bench = new(seed: 5, count: 4, settings: ["broker.demotion.enable=false"]);
     private readonly NodeId _old;
     private readonly NodeId _next;
     private readonly NodeId _follower;

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Settings;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -42,6 +43,9 @@ internal static class BrokerHeartbeat
             ScarceDirectories = request.ScarceLogDirs,
             Logs = request.LogEnds is [_, ..] ? LogsOf(request, before, now, draft.Settings) : null,
             OmitsLogs = request.LogEnds is null,
+            DamagedLogs =
+                request.DamagedLogs.Select(static it => (it.TopicId, it.PartitionIndex)).ToHashSet(),
+            RefusesLeadership = request.RefusesLeadership,
         };
         // A new controller counts the broker of its own process as heard before any heartbeat.
         var isNews = !sessions.HasHeard(id)
@@ -63,10 +67,7 @@ internal static class BrokerHeartbeat
             PartitionChanges.Settle(draft, [id]);    // elections may have waited for this first heartbeat
         }
         PartitionChanges.Settle(draft, request.LogEnds ?? []);
-        if (request.FullLogDirs.Count > 0)
-        {
-            FullLeaders.Relieve(draft, id);
-        }
+        Relieve(draft, request, now);
         if (mayStop)
         {
             sessions.End(id);
@@ -76,7 +77,28 @@ internal static class BrokerHeartbeat
             IsCaughtUp = isCaughtUp,
             IsFenced = draft.Image.Broker(id)!.IsFenced,
             ShouldShutDown = mayStop,
+            DemotedBroker = sessions.Sick.Current?.Broker ?? -1,
         };
+    }
+
+    private static void Relieve(MetadataDraft draft, BrokerHeartbeatRequest request, Instant now)
+    {
+        if (draft.Settings.File.Get(Setting.Controller.DemotionEnable))
+        {
+            draft.Sessions.Sick.OnHeartbeat(request, draft.Image, now);
+        }
+        if (request.FullLogDirs.Count > 0)
+        {
+            FullLeaders.Relieve(draft, new NodeId(request.BrokerId));
+        }
+        if (request.RefusesLeadership || request.DamagedLogs.Count > 0)
+        {
+            UnfitLeaders.Relieve(draft, new NodeId(request.BrokerId));
+        }
+        if (draft.Sessions.Sick.Current is { } demotion)
+        {
+            UnfitLeaders.Relieve(draft, new NodeId(demotion.Broker));
+        }
     }
 
     private static Dictionary<(Uuid, int), ReportedLog> LogsOf(

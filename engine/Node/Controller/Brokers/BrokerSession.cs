@@ -43,6 +43,10 @@ internal sealed record BrokerSession(Instant LastContact, Offset AppliedOffset, 
     /// <summary>The logs of partitions without a leader that the last heartbeat has described.</summary>
     internal IReadOnlyDictionary<(Uuid Topic, int Index), ReportedLog>? Logs { get; init; }
 
+    internal IReadOnlyCollection<(Uuid Topic, int Index)> DamagedLogs { get; init; } = [];
+
+    internal bool RefusesLeadership { get; init; }
+
     /// <summary>True if the heartbeats show that the broker cannot describe its logs.</summary>
     internal bool OmitsLogs { get; init; }
 }

@@ -16,6 +16,8 @@ internal sealed class BrokerSessions(long timeoutMs)
     /// <summary>The controller takes its own broker.heartbeat.interval.ms for that of all brokers.</summary>
     internal long HeartbeatIntervalMs { get; init; }
 
+    internal SickBrokers Sick { get; init; } = new(heartbeatMs: 0, judgesSilentLeaders: false);
+
     /// <summary>
     /// Gives every registered broker a full session timeout when this controller becomes active.
     /// </summary>

@@ -127,6 +127,12 @@ internal static class ElectionRequest
                 ErrorCode.PreferredLeaderNotAvailable,
                 $"the disk of {name}-{index} on broker {partition.Replicas[0]} is full; free some space");
         }
+        if (!isUnclean && partition.Leader != NodeId.None
+            && UnfitLeaders.Problem(draft, topic.Id, partition, partition.Replicas[0]) is { } unfit)
+        {
+            return new AdminError(
+                ErrorCode.PreferredLeaderNotAvailable, $"broker {partition.Replicas[0]} {unfit}");
+        }
         var after = PartitionChanges.Make(draft, topic, partition, rules);
         if (isUnclean && isNamed && after.Leader == NodeId.None)
         {

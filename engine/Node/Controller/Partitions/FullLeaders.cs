@@ -15,8 +15,9 @@ internal static class FullLeaders
         foreach (var (topic, partition) in draft.Image.PartitionsOn([broker]))
         {
             if (partition.Leader == broker && RoomOf(draft, partition, broker.Value) == ReplicaRoom.Full
-                && partition.Replicas.Where(id => CanTakeOver(draft, partition, id)).ToList()
-                    is [var next, ..])
+                && partition.Replicas.Where(id => CanTakeOver(draft, partition, id)
+                    && UnfitLeaders.Problem(draft, topic.Id, partition, id) is null)
+                        .ToList() is [var next, ..])
             {
                 var rules = PartitionChanges.Rules(draft, topic, partition) with { Successor = next };
                 PartitionChanges.Make(draft, topic, partition, rules);

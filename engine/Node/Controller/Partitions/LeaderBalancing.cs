@@ -23,7 +23,8 @@ internal static class LeaderBalancing
                 if (partition.Leader.Value == preferred
                     || !partition.Isr.Contains(preferred)
                     || draft.Image.Broker(new NodeId(preferred)) is not { IsActive: true }
-                    || FullLeaders.HasTighterPreferred(draft, partition))
+                    || FullLeaders.HasTighterPreferred(draft, partition)
+                    || UnfitLeaders.Problem(draft, topic.Id, partition, preferred) is not null)
                 {
                     continue;
                 }

@@ -24,7 +24,7 @@ internal sealed record PartitionRules(
     /// <summary>The replicas whose disks refuse records. A clean election takes them last.</summary>
     internal IReadOnlyCollection<int> Full { get; init; } = [];
 
-    /// <summary>The replica that takes over from a leader with a full disk; null for none.</summary>
+    /// <summary>The replica that takes over from a full or unfit leader; null for none.</summary>
     internal int? Successor { get; init; }
 
     /// <summary>Those of <see cref="Unreliable"/> that may have lost committed records.</summary>

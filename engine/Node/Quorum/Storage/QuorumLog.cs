@@ -31,6 +31,8 @@ internal sealed class QuorumLog
 
     public Offset WrittenEnd => _log.WrittenEnd;
 
+    public WriteWaits Waits => _log.LogDir.Waits;
+
     public LeaderEpochs Epochs => _log.Epochs;
 
     /// <summary>

@@ -23,7 +23,8 @@ internal sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandle
         var measured = new List<(LogDirectory Directory, DiskSpace Space)>();
         foreach (var directory in admin.Directories)
         {
-            measured.Add((directory, directory.IsOffline ? DiskSpace.Unknown : await directory.Disk.Space()));
+            var isSilent = directory.IsOffline || directory.Waits.OldestMs >= DelayMeter.StallMs;
+            measured.Add((directory, isSilent ? DiskSpace.Unknown : await directory.Disk.Space()));
         }
 
         // Nothing waits from here on. Otherwise a replica that moves could be in two directories, or in none.

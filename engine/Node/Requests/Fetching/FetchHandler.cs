@@ -43,6 +43,7 @@ internal sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink
         if (viewer.RegisteredBrokerEpoch is not null)
         {
             _node.Self.Silence.OnFetch(viewer.Replica);
+            _node.Self.Delays.OnFetch(viewer.Replica);
         }
         var context = _sessions.Begin(request, exchange.Version, _node.Shard.Now, viewer);
         if (context.Error != ErrorCode.None)
@@ -164,6 +165,7 @@ internal sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink
             if (_isWaiting)
             {
                 StopWaiting();
+                NoteFollower();
                 _context.Release();
                 _exchange.RespondNothing();
             }
@@ -322,8 +324,18 @@ internal sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink
             {
                 Measure();
             }
+            NoteFollower();
             _exchange.Respond(_context.ToResponse(_node, _exchange, _request));
             _context.Release();
+        }
+
+        private void NoteFollower()
+        {
+            if (FetchViewer.ReplicaOf(_request) is >= 0 and var replica
+                && _node.Image.Broker(new(replica)) is not null)
+            {
+                _node.Self.Delays.OnResponded(replica, _bytes);
+            }
         }
 
         private void Measure()

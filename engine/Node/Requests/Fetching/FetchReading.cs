@@ -123,7 +123,9 @@ internal sealed class FetchReading(
             var slice = await log.Read(from, part.Bound, limit, atLeastOne: bytes == 0);
             if (slice.Status != IoStatus.Ok)
             {
-                part.Fail(slice.Damage is null ? ReadErrors.Of(log) : ErrorCode.CorruptMessage);
+                part.Fail(slice.Damage is null ? ReadErrors.Of(log)
+                    : node.Shard.Now < part.Partition.RepairDue ? ErrorCode.KafkaStorageError
+                    : ErrorCode.CorruptMessage);
                 continue;
             }
             part.Take(slice);
@@ -229,7 +231,7 @@ internal sealed class FetchReading(
     {
         part.Reset();
         var (topic, topicId, index) = part.Key;
-        if (!IsReplica && node.IsDenied(access, topic, topicId))
+        if (!IsReplica && !OwnClients.IsRepair(access) && node.IsDenied(access, topic, topicId))
         {
             part.Fail(ErrorCode.TopicAuthorizationFailed);
             return;

@@ -24,6 +24,11 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
 
     protected override void Handle(Exchange exchange, MetadataRequest request)
     {
+        if (_node.Self.Silence.IsDeposed)
+        {
+            exchange.Disconnect();    // the client then asks a broker that knows the new leaders
+            return;
+        }
         if (Refusal(exchange.Version, request) is { } refusal)
         {
             exchange.Respond(refusal);

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Node.Controller;
 using Testbed.Node.Replication;
 
 namespace Testbed.Node.Serving;
@@ -32,6 +33,8 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
     public const string RestartBlocked = "restart-blocked";
     public const string PossibleLoss = "possible-loss";
     public const string SchemaSkipped = "schema-skipped";
+    public const string DiskSlow = "disk-slow";
+    public const string BrokerDemoted = "broker-demoted";
     public const string WithoutEffect = "without-effect";
 
     public const string MakeRoom = "Lower the retention of topics, move replicas away, or enlarge the disk";
@@ -46,6 +49,26 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
     /// <summary>Measures the disks, so that an idle node also notices a full one.</summary>
     public static IEnumerable<NodeTrouble> OfDisks(IEnumerable<LogDirectory> directories) =>
         directories.Select(OfDisk).OfType<NodeTrouble>();
+
+    /// <summary>A stall counts later than for a demotion, because a short one needs no operator.</summary>
+    public static IEnumerable<NodeTrouble> OfSickness(
+        IEnumerable<LogDirectory> directories, Demotion? demotion)
+    {
+        const long StallMs = 5_000;
+        foreach (var directory in directories.Where(static it => !it.IsOffline))
+        {
+            var (path, waits) = (directory.Disk.Name, directory.Waits);
+            if (waits.OldestMs >= StallMs || waits.Slowness == Slowness.Slow)
+            {
+                yield return new(DiskSlow, path,
+                    $"writes wait for the disk of {path}, which is stalled or slow", CheckDisks);
+            }
+        }
+        if (demotion is not null)
+        {
+            yield return new(BrokerDemoted, $"{demotion.Broker}", demotion.Words, demotion.Fix);
+        }
+    }
 
     /// <summary>Returns the followers that cannot catch up before their disks have room.</summary>
     public static IEnumerable<NodeTrouble> OfFullFollowers(IEnumerable<Partition> partitions) => partitions

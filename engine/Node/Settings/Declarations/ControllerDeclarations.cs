@@ -86,6 +86,14 @@ internal sealed class ControllerDeclarations(SettingList list)
 
     public Setting<int> NumPartitions { get; } = list.Int("num.partitions", 1).AtLeast(1)
         .Text("Number of partitions of a topic that is created without one.");
+    public Setting<bool> DemotionEnable { get; } = list.Boolean("broker.demotion.enable", true)
+        .Text("Lets the controller take the leaderships from a broker that is stalled or much slower than "
+            + "the "
+            + "others.");
+
+    public Setting<bool> LeadershipCordoned { get; } = list.Boolean("leadership.cordoned", false).Dynamic()
+        .Text("Makes this broker lead only the partitions that have no other replica in sync.");
+
     public Setting<bool> ControlledShutdownEnable { get; } = list.Boolean("controlled.shutdown.enable", true)
         .Text("Moves leadership to other brokers before this broker stops.");
     public Setting<bool> QuorumAutoJoinEnable { get; } = list

@@ -59,6 +59,12 @@ internal sealed class LogDeclarations(SettingList list)
         .Allows("compact|delete|").Dynamic()
         .Text("Default of cleanup.policy for topics.");
 
+    public Setting<long> ScrubBytesPerSecond { get; } = list.Long("log.scrub.bytes.per.second", 4_194_304)
+        .AtLeast(0).Text("Rate at which a broker reads its logs to find damage. 0 turns that off.");
+
+    public Setting<long> ScrubIntervalMs { get; } = list.Long("log.scrub.interval.ms", 604_800_000).AtLeast(1)
+        .Text("Time from the start of one search for damage to the next, in milliseconds.");
+
     public Setting<string[]> CordonedDirs { get; } = list.List("cordoned.log.dirs", "").Dynamic()
         .Text("Entries of log.dirs that get no new replicas, or * for all. Replicas that are there stay.");
     public Setting<string[]> Dir { get; } = list.List("log.dir", "/tmp/kafka-logs")

@@ -1,0 +1,186 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Wire;
+using Testbed.Wire.Records;
+
+namespace Testbed.Log;
+
+/// <summary>
+/// Returns another replica's committed batches from an offset on, or nothing if that fails.
+/// </summary>
+internal delegate EngineTask<ReadOnlyMemory<byte>> BatchSource(Offset from);
+
+/// <summary>Overwrites the damaged batches of a segment with those of another replica.</summary>
+/// <remarks>
+/// Replicas store a batch with the same bytes, so a good copy fills the hole exactly:
+/// <code>
+///   own     | 10-19 | ?????????????? | 40-49 |
+///   copy            | 20-29 | 30-39  | 40-49 |
+/// </code>
+/// A copy is taken only if its batches have valid checksums and the leader epochs of this log, and if it ends
+/// at the byte and at the offset of a sound batch. Nothing else moves, so the indexes stay valid, and a crash
+/// leaves at most the old damage. A copy that was compacted differently does not fit.
+/// </remarks>
+internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segment)
+{
+    private readonly LogStore _store = log.Store;
+    private readonly SliceCheck _check = new(shard, log.Store, log.Epochs);
+    private Segment.CheckedRanges? _life;    // a truncation replaces this object
+
+    private bool IsUnchanged => log.IsUsable && !segment.IsRetired && segment.Checked == _life;
+
+    /// <summary>Returns false if damage remains.</summary>
+    public async EngineTask<bool> Run(IReadOnlyList<BatchSource> sources)
+    {
+        var pin = new SegmentPin(_store.Cache, segment);
+        var isLoaded = await log.Loader.Load(segment) == IoStatus.Ok;
+        _life = segment.Checked;
+        var isRepaired = isLoaded && await RepairAll(sources);
+        if (isRepaired)
+        {
+            (segment.Damage, segment.UnreadableAt, segment.IsDamageReported) = (null, null, false);
+        }
+        if (isRepaired && segment.IsBeyondRebuild)
+        {
+            segment.IsBeyondRebuild = false;
+            await log.Loader.Rebuild(segment);
+        }
+        pin.Release();
+        return isRepaired;
+    }
+
+    private async EngineTask<bool> RepairAll(IReadOnlyList<BatchSource> sources)
+    {
+        var start = new OffsetPosition(segment.BaseOffset, 0);
+        var repairedEnd = 0;
+        segment.Checked.Forget();
+        while (IsUnchanged && segment.SizeBytes > 0
+            && await _check.Run(segment, start.Position, segment.SizeBytes, start.Offset) is { } damage)
+        {
+            byte[]? copy = null;
+            for (var i = 0; i < sources.Count && copy is null; i++)
+            {
+                copy = await FittingCopy(damage, sources[i]);
+            }
+
+            // Damage in the bytes just written is the disk's, and no copy helps.
+            if (copy is null || damage.Start.Position + copy.Length <= repairedEnd
+                || !await Write(damage.Start.Position, copy))
+            {
+                return false;
+            }
+            (start, repairedEnd) = (damage.Start, damage.Start.Position + copy.Length);
+        }
+        return IsUnchanged;
+    }
+
+    private async EngineTask<byte[]?> FittingCopy(SliceDamage damage, BatchSource source)
+    {
+        var (next, position) = damage.Start;
+        List<byte> copy = [];
+        Offset? afterGap = null;    // the copy fits if the source has nothing else below this offset
+        for (var rest = ReadOnlyMemory<byte>.Empty; copy.Count < shard.Memory.WholeBatchBytes;)
+        {
+            rest = SizeOfFirst(rest) > 0 ? rest : await source(Offset.Max(next, log.StartOffset));
+            var bytes = rest[..SizeOfFirst(rest)];
+            if (!IsUnchanged || !BatchCheck.IsBatch(bytes.Span))
+            {
+                return null;
+            }
+            var batch = StoredBatch.Read(bytes.Span);
+            if (batch.BaseOffset == afterGap
+                || (batch.BaseOffset > afterGap && position == segment.SizeBytes))
+            {
+                return [.. copy];
+            }
+            if (!Belongs(batch, next) || bytes.Length > segment.SizeBytes - position)
+            {
+                return null;
+            }
+            copy.AddRange(bytes.Span);
+            (rest, next, position) = (rest[bytes.Length..], batch.EndOffset, position + bytes.Length);
+            afterGap = position > damage.Position ? await SoundOffsetAt(position) : null;
+            if (afterGap == next)
+            {
+                return [.. copy];
+            }
+        }
+        return null;
+    }
+
+    private static int SizeOfFirst(ReadOnlyMemory<byte> batches) =>
+        BatchFrame.Of(batches.Span) is { Framing: BatchFraming.Whole } frame ? (int)frame.SizeBytes : 0;
+
+    /// <summary>Two batches with the same offset and leader epoch have the same records.</summary>
+    private bool Belongs(StoredBatch batch, Offset next) => segment.CanHold(batch, next)
+        && (batch.BaseOffset == next || _store.MayHaveGap(batch.BaseOffset))
+        && log.Epochs.Starts.LastOrDefault(it => it.Start < batch.EndOffset).Epoch == batch.Epoch;
+
+    /// <summary>
+    /// Returns the offset at which the own log goes on there; null if no sound batch begins.
+    /// </summary>
+    private async EngineTask<Offset?> SoundOffsetAt(int position)
+    {
+        if (position == segment.SizeBytes)
+        {
+            return segment.EndOffset;
+        }
+        var walker = new BatchWalker(shard, log.Disk, segment.File!, position, shard.Knobs.SegmentWalkBytes);
+        var batch = await walker.Peek(segment.SizeBytes);
+        var isSound = batch is not null && BatchCheck.IsBatch((await walker.Bytes(batch.Value)).Span);
+        walker.Release();
+        return isSound ? batch!.Value.BaseOffset : null;
+    }
+
+    /// <summary>Ends the active segment first, because its syncs belong to the log's writer.</summary>
+    private async EngineTask<bool> Write(int position, byte[] copy)
+    {
+        await log.SegmentLock.Take();
+        var isWritten = IsUnchanged && (!_store.IsActive(segment) || await log.Roll()) && IsUnchanged
+            && await Overwrite(segment.File!, position, copy);
+        log.SegmentLock.End();
+        return isWritten;
+    }
+
+    private async EngineTask<bool> Overwrite(IFile file, int position, byte[] copy)
+    {
+        var name = LogFileNames.Segment(segment.BaseOffset);
+        var aside = _store.PathOf($"{name}.{position}{LogFileNames.TornSuffix}");
+        var keeping = new FileCopy(shard, log.Disk, log.LogDir, new ByteRateLimiter(0, shard.Now))
+        {
+            SkippedBytes = position,
+            Use = SpaceUse.StateCompaction,
+        };
+        await keeping.Run(
+            _store.PathOf(name), aside, position, position + copy.Length);    // may be unreadable
+        var result = await log.Disk.Write(file, position, [copy]);
+        result = result.IsOk ? await log.Disk.Sync(file) : result;
+        if (!result.IsOk)
+        {
+            log.OnFailure(result.Status);
+            return false;
+        }
+        file.SetModified(segment.ModifiedMs);    // retention counts from the last append
+        await log.Disk.Delete(aside);
+        shard.Trace.EmitIfListening(new LogRepaired(log.Partition, name, position, copy.Length));
+        return true;
+    }
+}
+
+/// <summary>Damaged bytes of a segment have been replaced with those of another replica.</summary>
+internal readonly record struct LogRepaired(TopicPartition Partition, string File, int Position, int Bytes)
+    : ITraceEvent
+{
+    public string Name => "log-repaired";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("file", File);
+        fields.Add("position", Position);
+        fields.Add("bytes", Bytes);
+    }
+}

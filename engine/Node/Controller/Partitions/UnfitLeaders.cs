@@ -1,0 +1,41 @@
+using System.Linq;
+using Testbed.Foundation;
+
+namespace Testbed.Node.Controller;
+
+/// <summary>
+/// Moves leaderships away from replicas that are demoted, cordoned or damaged. Such a replica keeps a
+/// partition for which no fit one is in sync.
+/// </summary>
+internal static class UnfitLeaders
+{
+    public const string Cordoned = "has leadership.cordoned=true";
+
+    public static void Relieve(MetadataDraft draft, NodeId broker)
+    {
+        foreach (var (topic, partition) in draft.Image.PartitionsOn([broker]))
+        {
+            if (partition.Leader == broker && Problem(draft, topic.Id, partition, broker.Value) is not null
+                && partition.Replicas.Where(id => CanTakeOver(draft, topic.Id, partition, id)).ToList()
+                    is [var next, ..])
+            {
+                var rules = PartitionChanges.Rules(draft, topic, partition) with { Successor = next };
+                PartitionChanges.Make(draft, topic, partition, rules);
+            }
+        }
+    }
+
+    /// <summary>Returns why a replica should not lead, such as "is demoted"; otherwise null.</summary>
+    public static string? Problem(MetadataDraft draft, Uuid topic, PartitionImage partition, int replica) =>
+        draft.Image.Broker(new NodeId(replica)) is not { } broker ? null
+        : draft.Sessions.Sick.Current?.Broker == replica ? "is demoted; see testbed health"
+        : draft.Sessions.Of(broker).RefusesLeadership ? Cordoned
+        : draft.Sessions.Of(broker).DamagedLogs.Contains((topic, partition.Index)) ? "has damaged records"
+        : null;
+
+    private static bool CanTakeOver(MetadataDraft draft, Uuid topic, PartitionImage partition, int replica) =>
+        partition.Isr.Contains(replica)
+        && Problem(draft, topic, partition, replica) is null
+        && FullLeaders.RoomOf(draft, partition, replica) != ReplicaRoom.Full
+        && draft.Sessions.Of(draft.Image.Broker(new NodeId(replica))!).AppliedOffset != Offset.None;
+}

@@ -1,0 +1,155 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Node.Followers;
+using Testbed.Node.Replication;
+using Testbed.Node.Serving;
+using Testbed.Node.Settings;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Node.Placement;
+
+/// <summary>
+/// Tells the controller how slow this broker and its peers are, and follows its decision. A change is
+/// reported at once. <see cref="SickBrokers"/> has the rule.
+/// </summary>
+internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, Action sendHeartbeat)
+    : IRoleWatcher, IWork
+{
+    private const long LookMs = 250;
+    private const long AloneMs = 10_000;
+
+    private readonly bool _judgesPeers = !node.Settings.Values.IsGiven(Setting.Replica.LagTimeMaxMs);
+    private readonly DelayMeter _timers = new();
+    private List<(int Broker, Slowness AsLeader, Slowness AsFollower)> _peers = [];
+    private (Slowness Disk, Slowness Process, bool IsCordoned) _own;
+    private Instant _pausedUntil;
+    private int _demoted = -1;
+    private bool _hasNewRole;
+
+    public void Start()
+    {
+        node.Self.Watch(this);
+        _ = Watch();
+    }
+
+    public void AddTo(BrokerHeartbeatRequest request)
+    {
+        (request.DiskSlowness, request.ProcessSlowness) = ((sbyte)_own.Disk, (sbyte)_own.Process);
+        request.RefusesLeadership = IsCordoned();
+        request.Peers = _peers.ConvertAll(static it => new BrokerHeartbeatRequestPeer
+        {
+            BrokerId = it.Broker, AsLeader = (sbyte)it.AsLeader, AsFollower = (sbyte)it.AsFollower,
+        });
+    }
+
+    public void OnResponse(BrokerHeartbeatResponse response)
+    {
+        _demoted = response.DemotedBroker;
+        node.Self.Demoted = _judgesPeers && _demoted >= 0 ? _demoted : null;
+        if (node.Self.Demoted is not null)
+        {
+            node.Self.IsrKeeper?.CheckAll();
+        }
+        CheckDeposed();
+    }
+
+    /// <summary>The former leader may be demoted, and writes wait until it has left the ISR.</summary>
+    void IRoleWatcher.OnRoleChanged(Partition partition)
+    {
+        if (!_hasNewRole && partition is { Leading.Assignment.Isr.Count: > 1, Epoch.Value: > 0 })
+        {
+            _hasNewRole = true;
+            node.Shard.Post(this, 0);
+        }
+    }
+
+    void IWork.Run(long token)
+    {
+        _hasNewRole = false;
+        sendHeartbeat();
+    }
+
+    private bool IsCordoned() => node.Values.InForce.Get(Setting.Controller.LeadershipCordoned);
+
+    private async EngineTask Watch()
+    {
+        while (true)
+        {
+            var pauseMs = node.Image.Brokers.Skip(1).Any() ? LookMs : AloneMs;
+            var began = node.Shard.Now;
+            await node.Shard.Delay(pauseMs);
+            Look(node.Shard.Now.MsSince(began) - pauseMs);
+        }
+    }
+
+    private void Look(long lateMs)
+    {
+        var now = node.Shard.Now;
+        _timers.Add(lateMs, bytes: 0, now);
+
+        // After a pause of this process, all work looks late until its completions have been read.
+        _pausedUntil = lateMs >= DelayMeter.SlightWaitMs ? now.PlusMs(LookMs) : _pausedUntil;
+        var isPaused = now < _pausedUntil;
+        var disk = isPaused ? _own.Disk : node.Directories.Max(static it => it.Waits.Slowness);
+        var own = (disk, _timers.Rate(waitMs: 0, now), IsCordoned());
+        var peers = isPaused || !_judgesPeers ? [] : RatePeers();
+        var hasChanged = own != _own || !peers.Where(IsLate).SequenceEqual(_peers.Where(IsLate));
+        (_own, _peers) = (own, peers);
+        CheckDeposed();
+        if (hasChanged)
+        {
+            sendHeartbeat();
+        }
+
+        static bool IsLate((int, Slowness AsLeader, Slowness AsFollower) peer) =>
+            peer is not (_, Slowness.None, Slowness.None);
+    }
+
+    private List<(int Broker, Slowness AsLeader, Slowness AsFollower)> RatePeers()
+    {
+        var peers = new SortedDictionary<int, (Slowness AsLeader, Slowness AsFollower)>();
+        foreach (var (broker, slowness) in fetchers.Leaders.Where(static it => it.Slowness is not null))
+        {
+            peers[broker] = (slowness!.Value, Slowness.None);
+        }
+        foreach (var (broker, slowness) in node.Self.Delays.Rate())
+        {
+            if (slowness == Slowness.None || IsAwaited(broker))
+            {
+                peers[broker] = (peers.GetValueOrDefault(broker).AsLeader, slowness);
+            }
+            else
+            {
+                node.Self.Delays.Forget(broker);
+            }
+        }
+        return [.. peers.Select(static it => (it.Key, it.Value.AsLeader, it.Value.AsFollower))];
+    }
+
+    /// <summary>A follower that is still opening its log, or catching up, delays no write.</summary>
+    private bool IsAwaited(int broker) => node.Partitions.All.Any(it =>
+        it.Leading?.Find(broker) is { End.Value: >= 0 } follower && (follower.IsInIsr || broker == _demoted));
+
+    private void CheckDeposed()
+    {
+        var wasDeposed = node.Self.Silence.IsDeposed;
+        node.Self.Silence.IsDeposed = _demoted == node.Settings.NodeId.Value
+            && node.Quorum!.Waits.OldestMs >= DelayMeter.StallMs;
+        if (node.Self.Silence.IsDeposed && !wasDeposed)
+        {
+            node.Shard.Trace.Mark("stalled-leader-deposed");
+
+            // Coordinators have a timeout of their own, and producers would wait for half a minute.
+            var led =
+                node.Partitions.All.Where(static it => it.IsCutOff && !TopicNames.IsInternal(it.Name.Topic));
+            foreach (var partition in led.ToList())
+            {
+                partition.Waits.FailAppends(ErrorCode.NotLeaderOrFollower);
+            }
+        }
+    }
+}
