@@ -37,7 +37,10 @@ internal static class PlantedDirectoryBugs
 
         // A full leader stays, although a follower has room.
         new("full-leader-stays", ["C10"], [
-            new("engine/Node/Controller/Brokers/BrokerHeartbeat.cs", "FullLeaders.Relieve(draft, id);", ""),
+            new(
+                "engine/Node/Controller/Brokers/BrokerHeartbeat.cs",
+                "FullLeaders.Relieve(draft, new NodeId(request.BrokerId));",
+                ""),
         ]),
 
         // A full follower stays in the ISR until the leader's next periodic check.

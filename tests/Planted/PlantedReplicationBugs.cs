@@ -53,8 +53,8 @@ internal static class PlantedReplicationBugs
                 "Assignment.Isr.Contains(broker);"),
             new(
                 LeaderCore,
-                "|| (follower.IsCaughtUp(_end, now, terms.LagMaxMs) && IsActive(follower)))",
-                ")"),
+                "|| (follower.IsCaughtUp(_end, now, terms.LagMaxMs) && IsActive(follower)",
+                "|| (false"),
         ]) { Replicas = Most },
 
         // A broker that lost unsynced records leads again because it was the last ISR member (KIP-966).

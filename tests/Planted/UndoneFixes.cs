@@ -78,7 +78,7 @@ internal static class UndoneFixes
         new("clone-registers-with-its-original", ["K18"], [
             new(
                 "engine/Node/Metadata/ControllerLink.cs",
-                "|| _quorum.Avoids(_metadata.Controller, endpoint.Address)",
+                "|| _quorum.Avoids(Target, endpoint.Address)",
                 ""),
         ]),
 

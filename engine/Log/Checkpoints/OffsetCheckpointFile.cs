@@ -102,7 +102,7 @@ internal sealed class OffsetCheckpointFile
     /// <summary>Sets the offset and writes the file durably. Returns false if the write failed.</summary>
     public EngineTask<bool> Save(TopicPartition partition, Offset offset)
     {
-        _offsets[partition] = offset;
+        Set(partition, offset);
         return WriteNow();
     }
 
@@ -122,7 +122,7 @@ internal sealed class OffsetCheckpointFile
         var gone = _offsets.Keys.Where(partition => isGone(partition)).ToList();
         foreach (var partition in gone)
         {
-            _offsets.Remove(partition);
+            Remove(partition);
         }
         if (gone.Count > 0)
         {
@@ -133,10 +133,21 @@ internal sealed class OffsetCheckpointFile
     /// <summary>Durably removes the entry of one partition.</summary>
     public async EngineTask Forget(TopicPartition partition)
     {
-        if (_offsets.Remove(partition) || _isUnread)
+        if (Remove(partition) || _isUnread)
         {
             await WriteNow();
         }
+    }
+
+    /// <summary>Until the next write has ended, the file still has the entry.</summary>
+    private bool Remove(TopicPartition partition)
+    {
+        var wasThere = _offsets.Remove(partition);
+        if (wasThere)
+        {
+            _lowered[partition] = _writeCount + 1;
+        }
+        return wasThere;
     }
 
     private async EngineTask<bool> WriteNow()

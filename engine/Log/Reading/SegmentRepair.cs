@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
-using Testbed.Wire;
 using Testbed.Wire.Records;
 
 namespace Testbed.Log;

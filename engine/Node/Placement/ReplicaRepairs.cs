@@ -6,7 +6,6 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Replication;
 using Testbed.Node.Serving;
-using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Placement;

@@ -1,6 +1,5 @@
 using System;
 using System.Buffers;
-using System.IO;
 using System.Linq;
 using System.Text.Json;
 using System.Threading.Tasks;

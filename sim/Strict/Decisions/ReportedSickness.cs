@@ -2,7 +2,6 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
-using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Strict;

@@ -66,6 +66,17 @@ public sealed class DoubtfulFilesTests
     }
 
     [Fact]
+    public void A_forgotten_recovery_point_counts_until_the_file_is_written()
+    {
+        var points = _bench.Place.RecoveryPoints;
+        _bench.Wait(points.Save(LogBench.Name, new Offset(Count)));
+
+        _ = points.Forget(LogBench.Name);
+
+        Assert.True(points.MayBeAbove(LogBench.Name, Offset.Zero));
+    }
+
+    [Fact]
     public void A_saved_epoch_above_that_of_the_metadata_is_read_from_the_batches_again()
     {
         TrustAll();

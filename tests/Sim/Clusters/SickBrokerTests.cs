@@ -1,12 +1,10 @@
 using System;
-using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Sim;
 using Testbed.Wire;
-using Testbed.Wire.Messages;
 using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;

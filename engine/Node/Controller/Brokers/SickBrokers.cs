@@ -1,7 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
-using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Controller;
