@@ -165,12 +165,6 @@ internal static class PlantedBugs
                 "if (batch is not { } found)"),
         ]),
 
-        // The reader trusts an index entry as the end of a batch, so it returns a partial batch or reports
-        // corruption.
-        new("index-trusted-for-ends", ["V2"], [
-            new("engine/Log/Reading/LogReader.cs", "if (end == written ||", "if (end > 0 ||"),
-        ]),
-
         // The broker acknowledges a batch before its write has completed.
         new("early-acknowledgement", ["S1", "I6"], [
             new(

@@ -62,6 +62,9 @@ internal readonly record struct DemotionChanged(int Broker, Demotion? Demotion) 
 {
     public string Name => Demotion is null ? "broker-returned" : "broker-demoted";
 
+    public string Words =>
+        Demotion is { } it ? $"{it.Words}. {it.Fix}." : $"broker {Broker} is no longer demoted.";
+
     public void Describe(ITraceFields fields)
     {
         fields.Add("broker", Broker);

@@ -147,8 +147,7 @@ internal sealed class ConsoleLog(NodeLog log) : ITraceListener
             LogWentOffline log when log.Reason == _failure => null,
             RegistryRecordSkipped it => $"the schema registry skips {it.Count} invalid records of "
                 + $"{RegistryService.Topic}. The first is at offset {it.Offset}: {it.Problem}",
-            DemotionChanged { Demotion: { } it } => $"{it.Words}. {it.Fix}.",
-            DemotionChanged it => $"broker {it.Broker} is no longer demoted.",
+            DemotionChanged it => it.Words,
             StalledControllerResigned it =>
                 $"this controller resigns, because a write has waited {it.WaitMs} ms for its disk.",
             LogRepaired it => $"{Name(it.Partition)} is repaired: {it.Bytes} bytes at byte {it.Position} of "
