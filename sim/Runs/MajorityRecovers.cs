@@ -73,7 +73,7 @@ internal sealed class MajorityRecovers(Cluster cluster, List<int> lost)
 
     /// <summary>
     /// The controller can assign a new replica to a disk that is destroyed before the broker creates the log.
-    /// Nobody can know then that the log was empty, so the partition waits for an operator.
+    /// The broker cannot know then that the log was empty, so the partition waits for an operator.
     /// </summary>
     private bool IsOnDestroyedDisk(PartitionImage partition, int replica)
     {

@@ -14,6 +14,8 @@ internal sealed class WriteWaits(IShard shard)
 
     public long OldestMs => _waits.First is { } oldest ? shard.Now.MsSince(oldest.Value.Since) : 0;
 
+    public bool IsStalled => OldestMs >= DelayMeter.StallMs;
+
     public Slowness Slowness => _meter.Rate(OldestMs, shard.Now);
 
     /// <param name="ofLog">Each log has one node, which is in the list while the log waits.</param>

@@ -30,7 +30,7 @@ internal sealed record HealthCheck(string Summary, List<ClusterProblem> Problems
     public IReadOnlyList<UncheckedPart> Unchecked { get; private init; } = [];
 
     /// <summary>
-    /// What the brokers have found that no restart mends, and that no procedure should wait for.
+    /// The brokers' problems that no restart mends. No procedure waits for them.
     /// </summary>
     public IReadOnlyList<ClusterProblem> Warnings { get; private init; } = [];
 

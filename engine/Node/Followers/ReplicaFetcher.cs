@@ -13,7 +13,7 @@ namespace Testbed.Node.Followers;
 /// <summary>Replicates partitions from one leader broker, with one fetch request in flight.</summary>
 internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
 {
-    private const short FirstVersionWithTopicIds = 13;
+    public const short FirstVersionWithTopicIds = 13;
 
     private readonly SortedDictionary<(Uuid Topic, int Index), FollowedPartition> _partitions = [];
     private readonly ClientFetchSession _session = new();

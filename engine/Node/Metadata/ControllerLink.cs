@@ -54,7 +54,7 @@ internal sealed class ControllerLink : IMetadataWatcher
     /// <summary>
     /// A node with a stalled disk learns of no new controller, but must tell it so. It tries each voter.
     /// </summary>
-    private NodeId Target => _quorum.Waits.OldestMs >= DelayMeter.StallMs && _failureCount > 0
+    private NodeId Target => _quorum.Waits.IsStalled && _failureCount > 0
         && _quorum.Voters.Voters is [_, ..] voters && _quorum.LiveLeader != _quorum.Self.Node
             ? voters[_failureCount % voters.Count].Key.Node
             : _metadata.Controller;
@@ -107,7 +107,7 @@ internal sealed class ControllerLink : IMetadataWatcher
             {
                 return (TResponse)response;
             }
-            _failureCount = _quorum.Waits.OldestMs >= DelayMeter.StallMs ? _failureCount + 1 : 0;
+            _failureCount = _quorum.Waits.IsStalled ? _failureCount + 1 : 0;
             attemptMaxMs = long.Max(attemptMaxMs, AttemptMaxMs);
             await _shard.Delay(RetryMs);
         }

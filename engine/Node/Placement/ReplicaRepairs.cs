@@ -4,6 +4,7 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Node.Followers;
 using Testbed.Node.Replication;
 using Testbed.Node.Serving;
 using Testbed.Wire.Messages;
@@ -29,8 +30,11 @@ internal sealed class ReplicaRepairs(NodeContext node, Action sendHeartbeat) : I
     private bool _isRunning;
 
     public void AddTo(BrokerHeartbeatRequest request) => request.DamagedLogs = _damaged.ConvertAll(
-        static it => new BrokerHeartbeatRequestDamagedLog { TopicId =
-            it.TopicId, PartitionIndex = it.Name.Partition });
+        static it => new BrokerHeartbeatRequestDamagedLog
+        {
+            TopicId = it.TopicId,
+            PartitionIndex = it.Name.Partition,
+        });
 
     void ILogDirectoryListener.OnFailed(LogDirectory directory)
     {
@@ -106,7 +110,6 @@ internal sealed class ReplicaRepairs(NodeContext node, Action sendHeartbeat) : I
     /// </summary>
     private async EngineTask<ReadOnlyMemory<byte>> Fetch(Partition partition, int peer, Offset from)
     {
-        const short FirstVersionWithTopicIds = 13;
         if (node.Image.Broker(new NodeId(peer)) is not { IsFenced: false } broker
             || broker.AddressAt(node.Settings.Security.InterBrokerName) is not { } address)
         {
@@ -119,7 +122,7 @@ internal sealed class ReplicaRepairs(NodeContext node, Action sendHeartbeat) : I
         var connection = new BrokerConnection(node.Shard, address, node.ToBrokers(OwnClients.Repair));
         var outcome = await connection.Send<FetchResponse>(
             new FetchRequest { Topics = [new() { TopicId = partition.TopicId, Partitions = [wanted] }] },
-            new RequestOptions(FetchTimeoutMs, FirstVersionWithTopicIds));
+            new RequestOptions(FetchTimeoutMs, ReplicaFetcher.FirstVersionWithTopicIds));
         connection.Close();
         return outcome.Response is { Responses: [{ Partitions: [{ Records.IsNull: false } part] }] }
             ? part.Records.Memory

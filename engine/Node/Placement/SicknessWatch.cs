@@ -138,7 +138,7 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
     {
         var wasDeposed = node.Self.Silence.IsDeposed;
         node.Self.Silence.IsDeposed = _demoted == node.Settings.NodeId.Value
-            && node.Quorum!.Waits.OldestMs >= DelayMeter.StallMs;
+            && node.Quorum!.Waits.IsStalled;
         if (node.Self.Silence.IsDeposed && !wasDeposed)
         {
             node.Shard.Trace.Mark("stalled-leader-deposed");

@@ -6,7 +6,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Strict;
 
-/// <summary>What the brokers' heartbeats have told one controller about slowness and damage.</summary>
+/// <summary>The slowness and the damage that heartbeats have reported to one controller.</summary>
 internal sealed class ReportedSickness
 {
     private readonly SortedDictionary<int, BrokerHeartbeatRequest> _heartbeats = [];

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Testbed.Tests.Runner.Trials;
 
-/// <summary>What a real shell makes of the placeholders and variables in a user's command.</summary>
+/// <summary>Runs a user's command with placeholders and variables in a real shell.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class ShellCommandTests
 {

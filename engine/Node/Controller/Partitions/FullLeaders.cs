@@ -10,20 +10,11 @@ namespace Testbed.Node.Controller;
 /// </summary>
 internal static class FullLeaders
 {
-    public static void Relieve(MetadataDraft draft, NodeId broker)
-    {
-        foreach (var (topic, partition) in draft.Image.PartitionsOn([broker]))
-        {
-            if (partition.Leader == broker && RoomOf(draft, partition, broker.Value) == ReplicaRoom.Full
-                && partition.Replicas.Where(id => CanTakeOver(draft, partition, id)
-                    && UnfitLeaders.Problem(draft, topic.Id, partition, id) is null)
-                        .ToList() is [var next, ..])
-            {
-                var rules = PartitionChanges.Rules(draft, topic, partition) with { Successor = next };
-                PartitionChanges.Make(draft, topic, partition, rules);
-            }
-        }
-    }
+    public static void Relieve(MetadataDraft draft, NodeId broker) => UnfitLeaders.HandOver(
+        draft,
+        broker,
+        (_, partition) => RoomOf(draft, partition, broker.Value) == ReplicaRoom.Full,
+        ReplicaRoom.Ample);
 
     /// <summary>Whether a preferred election would move the leadership to a disk with less room.</summary>
     public static bool HasTighterPreferred(MetadataDraft draft, PartitionImage partition) =>
@@ -40,12 +31,6 @@ internal static class FullLeaders
             : Covers(session.ScarceDirectories, broker, directory) ? ReplicaRoom.Scarce
             : ReplicaRoom.Ample;
     }
-
-    /// <summary>A new controller knows the room of a broker only after its first heartbeat.</summary>
-    private static bool CanTakeOver(MetadataDraft draft, PartitionImage partition, int replica) =>
-        partition.Isr.Contains(replica)
-        && RoomOf(draft, partition, replica) == ReplicaRoom.Ample
-        && draft.Sessions.Of(draft.Image.Broker(new NodeId(replica))!).AppliedOffset != Offset.None;
 
     /// <summary>A replica without a recorded directory may be in any directory of its broker.</summary>
     private static bool Covers(IReadOnlyList<Uuid> reported, BrokerImage broker, Uuid directory) =>

@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using Testbed.Foundation;
 
@@ -11,13 +12,21 @@ internal static class UnfitLeaders
 {
     public const string Cordoned = "has leadership.cordoned=true";
 
-    public static void Relieve(MetadataDraft draft, NodeId broker)
+    public static void Relieve(MetadataDraft draft, NodeId broker) => HandOver(
+        draft,
+        broker,
+        (topic, partition) => Problem(draft, topic, partition, broker.Value) is not null,
+        ReplicaRoom.Scarce);
+
+    /// <summary>Gives each chosen partition that the broker leads to the first fit replica in sync.</summary>
+    public static void HandOver(
+        MetadataDraft draft, NodeId broker, Func<Uuid, PartitionImage, bool> isChosen, ReplicaRoom roomMin)
     {
         foreach (var (topic, partition) in draft.Image.PartitionsOn([broker]))
         {
-            if (partition.Leader == broker && Problem(draft, topic.Id, partition, broker.Value) is not null
-                && partition.Replicas.Where(id => CanTakeOver(draft, topic.Id, partition, id)).ToList()
-                    is [var next, ..])
+            if (partition.Leader == broker && isChosen(topic.Id, partition)
+                && partition.Replicas.Where(id => CanTakeOver(draft, topic.Id, partition, id, roomMin))
+                    .ToList() is [var next, ..])
             {
                 var rules = PartitionChanges.Rules(draft, topic, partition) with { Successor = next };
                 PartitionChanges.Make(draft, topic, partition, rules);
@@ -33,9 +42,11 @@ internal static class UnfitLeaders
         : draft.Sessions.Of(broker).DamagedLogs.Contains((topic, partition.Index)) ? "has damaged records"
         : null;
 
-    private static bool CanTakeOver(MetadataDraft draft, Uuid topic, PartitionImage partition, int replica) =>
+    /// <summary>A new controller knows the state of a broker only after its first heartbeat.</summary>
+    private static bool CanTakeOver(
+        MetadataDraft draft, Uuid topic, PartitionImage partition, int replica, ReplicaRoom roomMin) =>
         partition.Isr.Contains(replica)
         && Problem(draft, topic, partition, replica) is null
-        && FullLeaders.RoomOf(draft, partition, replica) != ReplicaRoom.Full
+        && FullLeaders.RoomOf(draft, partition, replica) >= roomMin
         && draft.Sessions.Of(draft.Image.Broker(new NodeId(replica))!).AppliedOffset != Offset.None;
 }

@@ -23,7 +23,7 @@ internal sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandle
         var measured = new List<(LogDirectory Directory, DiskSpace Space)>();
         foreach (var directory in admin.Directories)
         {
-            var isSilent = directory.IsOffline || directory.Waits.OldestMs >= DelayMeter.StallMs;
+            var isSilent = directory.IsOffline || directory.Waits.IsStalled;
             measured.Add((directory, isSilent ? DiskSpace.Unknown : await directory.Disk.Space()));
         }
 
