@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Testbed.Net;
 
@@ -92,6 +93,7 @@ internal static class PrivateFiles
         }
     }
 
+    [UnsupportedOSPlatform("windows")]
     [DllImport("libc")]
     private static extern int umask(int mask);
 }

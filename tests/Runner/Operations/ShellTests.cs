@@ -16,7 +16,7 @@ public sealed class ShellTests(OwnBroker broker) : IClassFixture<OwnBroker>
     [InlineData("testbed topics --create --repl", "--replica-assignment --replication-factor")]
     [InlineData("testbed produce --compression-codec z", "zstd")]
     [InlineData("testbed health --profile st", "staging")]
-    [InlineData("testbed health --ignore disk", "disk-almost-full disk-full")]
+    [InlineData("testbed health --ignore disk", "disk-almost-full disk-full disk-slow")]
     public async Task Bash_completes_commands_flags_and_values(string typed, string expected) =>
         Assert.Equal(expected, await Bash($$"""
             mkdir testbed; touch testbed/staging.properties
