@@ -119,15 +119,19 @@ internal sealed class LogDirectory
         _listeners.ForEach(listener => listener.OnFailed(this));
     }
 
-    /// <summary>Takes one log offline. The directory and its other logs go on working.</summary>
+    /// <summary>Takes a damaged log offline. The directory and its other logs go on working.</summary>
     internal void FailLog(PartitionLog log, string reason)
     {
+        log.IsDamaged = true;
         log.GoOffline(reason);
         _listeners.ForEach(listener => listener.OnLogFailed(log));
     }
 
     internal void OnDamageFound(TopicPartition partition) =>
         _listeners.ForEach(listener => listener.OnDamageFound(partition));
+
+    internal void OnDamageSuspected(TopicPartition partition) =>
+        _listeners.ForEach(listener => listener.OnDamageSuspected(partition));
 
     /// <summary>Takes the directory offline because its disk is full, and adds the fix.</summary>
     internal void FailAsFull(string cause)
@@ -203,6 +207,11 @@ internal interface ILogDirectoryListener
 
     /// <summary>Called each time a read of an open log meets damage.</summary>
     void OnDamageFound(TopicPartition partition)
+    {
+    }
+
+    /// <summary>Called when other work has met damage, without marking its segment.</summary>
+    void OnDamageSuspected(TopicPartition partition)
     {
     }
 }

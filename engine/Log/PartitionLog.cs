@@ -102,6 +102,9 @@ internal sealed class PartitionLog
 
     public bool IsOffline => OfflineReason is not null;
 
+    /// <summary>Whether the log is offline because of its own files, so that a new copy would help.</summary>
+    internal bool IsDamaged { get; set; }
+
     /// <summary>Whether the first segment starts with records that DeleteRecords has deleted.</summary>
     public bool IsStartWithinSegment => _store.HasActive && StartOffset > _store.Segments[0].BaseOffset;
 
@@ -211,6 +214,21 @@ internal sealed class PartitionLog
         Invariant.Assert(from >= StartOffset);
         Invariant.Assert(bound <= WrittenEnd);
         return _reader.Read(from, bound, maxBytes, atLeastOne);
+    }
+
+    /// <summary>Like <see cref="Read"/>, but returns a copy of the batches; null if the read fails.</summary>
+    internal async EngineTask<byte[]?> ReadCopy(Offset from, Offset bound, int maxBytes)
+    {
+        var slice = await Read(from, bound, maxBytes, atLeastOne: true);
+        var bytes = new byte[slice.SizeBytes];
+        var isRead = slice.Status == IoStatus.Ok;
+        if (bytes.Length > 0)
+        {
+            var read = await Disk.Read(slice.Range.File, slice.Range.Offset, bytes);
+            isRead = read.IsOk && read.Count == bytes.Length;
+        }
+        slice.Release();
+        return isRead ? bytes : null;
     }
 
     /// <inheritdoc cref="LogReader.OffsetAfter"/>

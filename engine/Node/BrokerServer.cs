@@ -12,6 +12,7 @@ using Testbed.Node.Metadata;
 using Testbed.Node.Placement;
 using Testbed.Node.Quorum;
 using Testbed.Node.Registry;
+using Testbed.Node.Repairs;
 using Testbed.Node.Requests;
 using Testbed.Node.Serving;
 using Testbed.Node.Settings;
@@ -29,6 +30,8 @@ internal sealed class BrokerServer(NodeContext node)
     private PartitionLifecycle? _partitions;
     private BrokerParts? _parts;
     private LogManager? _logs;
+    private Scrubber? _scrubber;
+    private ReplicaDisputes? _disputes;
 
     /// <summary>The bound port of each listener, in the order of the listeners setting.</summary>
     public IReadOnlyList<int> Ports => _ports;
@@ -55,7 +58,8 @@ internal sealed class BrokerServer(NodeContext node)
         : node.Self.Silence.IsDeposed ? "its disk is stalled"
         : null;
 
-    public IEnumerable<NodeTrouble> Troubles => _partitions?.Troubles ?? [];
+    public IEnumerable<NodeTrouble> Troubles =>
+        [.. _partitions?.Troubles ?? [], .. _disputes?.Troubles ?? []];
 
     public IEnumerable<Group> Groups =>
         (_parts?.Groups.Loaded ?? []).SelectMany(static partition => partition.Groups.All);
@@ -111,24 +115,23 @@ internal sealed class BrokerServer(NodeContext node)
         node.Metadata.Watch(leaderless);
         leaderless.OnChanged([.. node.Partitions.TopicIds]);
         leaderless.Added = () => node.Shard.Post(_membership, 0);    // sends a heartbeat
-        var sickness = WatchSickness(storage.Directories);
+        var (sickness, repairs) = WatchSickness(storage.Directories);
         if (!await _membership.Join())
         {
             return node.Metadata.Problem;
         }
         await _partitions.Settle(Instant.Never);
-        var admin = new AdminContext(node, controller, _partitions) { Directories = storage.Directories };
-        _parts = new BrokerParts(_served, admin);
-        _parts.Start();
-        foreach (var row in ApiTable.Rows)
+        AddHandlers(new AdminContext(node, controller, _partitions)
         {
-            row.AddTo(_parts);
-        }
+            Directories = storage.Directories,
+            Scrubs = new ScrubJobs(node, _scrubber!, repairs, _disputes!),
+        });
         new IsrReports(node, controller).Start();
         _logs = new LogManager(node, storage.Directories);
         _logs.Start();
         sickness.Start();
-        _ = new Scrubber(node).Run();
+        repairs.Start();
+        _ = _scrubber!.Run();
         node.Tiers.Start(node.Self, controller);
         foreach (var directory in storage.All)
         {
@@ -161,6 +164,7 @@ internal sealed class BrokerServer(NodeContext node)
             }
             _server!.Stop();
             _parts!.Stop();
+            _scrubber!.IsStopped = true;
             node.Tiers.Stop();
             await _partitions!.StopCopying();
             await _logs.Stop(quorum);
@@ -185,13 +189,26 @@ internal sealed class BrokerServer(NodeContext node)
         return endpoints;
     }
 
-    private SicknessWatch WatchSickness(IReadOnlyList<LogDirectory> directories)
+    private void AddHandlers(AdminContext admin)
+    {
+        _parts = new BrokerParts(_served, admin);
+        _parts.Start();
+        foreach (var row in ApiTable.Rows)
+        {
+            row.AddTo(_parts);
+        }
+    }
+
+    private (SicknessWatch, ReplicaRepairs) WatchSickness(IReadOnlyList<LogDirectory> directories)
     {
         var sickness = new SicknessWatch(node, _partitions!.Fetchers, SendHeartbeat);
-        var repairs = new ReplicaRepairs(node, SendHeartbeat);
+        var repairs = new ReplicaRepairs(node, _partitions, SendHeartbeat);
+        _disputes = new ReplicaDisputes(node, repairs);
+        _scrubber = new Scrubber(node, _disputes);
         foreach (var directory in directories)
         {
             directory.Listen(repairs);
+            directory.Listen(_scrubber);
         }
         _membership!.AddSickness = request =>
         {
@@ -199,7 +216,7 @@ internal sealed class BrokerServer(NodeContext node)
             repairs.AddTo(request);
         };
         _membership.Answered = sickness.OnResponse;
-        return sickness;
+        return (sickness, repairs);
 
         void SendHeartbeat() => node.Shard.Post(_membership!, 0);
     }

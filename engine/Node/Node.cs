@@ -176,6 +176,8 @@ internal sealed class Node
         {
             Security = _context.Security.ToControllers,
             EmptyLogProblem = storage.EmptyLogProblem,
+            FindsLeader = () => FormatProbe.FindLeader(
+                _context.Shard, OtherControllers(), _context.Security.ToControllers, _context.ClusterId),
             Incarnation = self.Incarnation,
             CopyFound = () => _copy!.OnOriginalRunning(),
         };
@@ -279,6 +281,12 @@ internal sealed class Node
                 RestError.NotServing,
                 $"Node {_context.Settings.NodeId} does not serve the registry, because "
                     + $"{Describe(isComplete: false).NotReady ?? "it is no broker"}.");
+
+    private List<NetworkAddress> OtherControllers() =>
+    [
+        .. Settings.Voters.Where(it => it.Node != Settings.NodeId).Select(static it => it.Address),
+        .. Settings.IsOwnBootstrap ? [] : Settings.QuorumBootstrap,
+    ];
 
     private ReplicaStatus StatusOf(Partition partition) => ReplicaStatus.Of(partition, Tiers.Of(partition));
 }

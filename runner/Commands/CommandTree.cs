@@ -95,6 +95,7 @@ internal static class CommandTree
         BrokersCommand.Build(output),
         QuorumCommand.Build(output),
         LogDirsCommand.Build(output),
+        ScrubCommand.Build(output),
         ClusterIdCommand.Build(output),
         ListEndpointsCommand.Build(output),
         ApiVersionsCommand.Build(output),

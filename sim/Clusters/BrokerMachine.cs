@@ -64,7 +64,8 @@ internal sealed class BrokerMachine : IWork, IFaultMachine
 
     /// <summary>Whether the node turns clients away, because a fault has stalled its disk.</summary>
     internal bool IsDeposed => Running is { IsDeposed: true }
-        && _cluster.Plan.Faults.Any(it => it is HungDisk or SlowDisk && it.Nodes.Contains(Node.Id.Value));
+        && (Node.Disks.Any(static it => it.StalledUntil != default)
+            || _cluster.Plan.Faults.Any(it => it is SlowDisk && it.Nodes.Contains(Node.Id.Value)));
 
     /// <summary>Whether a disk is crowded, or the node has not noticed yet that it has room again.</summary>
     public bool LacksSpace => Node.Disks.Any(static disk => disk.Volume.IsCrowded)

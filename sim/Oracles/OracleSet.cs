@@ -70,7 +70,7 @@ internal sealed class OracleSet
             new DamageIsNotTruncated(identities, isSyncedTopic),
             new ControllersBegin(), new VotersChangeInTurn(replicas), reached, _decisions,
             _stops, new EpochStateStays(), _steps, _groups, _losses, new VoteIsDurable(),
-            new UnsyncedIsLimited(unsyncedLimit), epochs, new RequestsDoNotFail(),
+            new UnsyncedIsLimited(unsyncedLimit), epochs, new RequestsDoNotFail(), new RepairsAreSound(),
         ];
         IReadOnlyList<IDiskWatcher> watchers =
         [

@@ -95,4 +95,13 @@ internal sealed record HealthWatcherPlan : OperatorPlan
     public int? BlockedNode { get; init; }
 
     public RestartBlocker Blocker { get; init; }
+
+    /// <summary>A broker whose disks hang after the run, while writes must go on.</summary>
+    public int? SickNode { get; init; }
+
+    /// <summary>Freezes the sick broker's process instead.</summary>
+    public bool IsFrozen { get; init; }
+
+    /// <summary>A broker on which a batch is damaged after the run, until a scrub has repaired it.</summary>
+    public int? DamagedNode { get; init; }
 }

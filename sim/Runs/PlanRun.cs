@@ -274,7 +274,7 @@ public sealed class PlanRun : IPlanRun
             _oracles.OnRest();
             Expected.Judge();
             NothingLeaks.Check(_cluster);
-            _maintenance.Trials?.Run(AwaitHealth);
+            _maintenance.Trials?.Run(AwaitHealth, MustRecover ? _until : World.Now);
         }
     }
 

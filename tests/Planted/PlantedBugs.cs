@@ -36,7 +36,7 @@ internal static class PlantedBugs
         .. PlantedTransactionBugs.All, .. PlantedSecurityBugs.All, .. PlantedRequestBugs.All,
         .. PlantedShardBugs.All, .. PlantedRegistryBugs.All,
         .. PlantedStrictBugs.All, .. PlantedAdminBugs.All, .. PlantedOperatorBugs.All,
-        .. PlantedProcedureBugs.All,
+        .. PlantedProcedureBugs.All, .. PlantedSicknessBugs.All,
     ];
 
     private static IReadOnlyList<PlantedBug> OfBroker { get; } =

@@ -74,6 +74,14 @@ internal static class UndoneFixes
                 "targets, ClusterQueries.ChangeTimeoutMs"),
         ]),
 
+        // A clone's broker fetches metadata from its own controller, but registers with the original.
+        new("clone-registers-with-its-original", ["K18"], [
+            new(
+                "engine/Node/Metadata/ControllerLink.cs",
+                "|| _quorum.Avoids(Target, endpoint.Address)",
+                ""),
+        ]),
+
         // In a clone, a broker that was unregistered registers at once, and fetches from the original.
         new("unregistered-broker-of-a-clone", ["K18"], [
             new(
@@ -210,6 +218,11 @@ internal static class UndoneFixes
         // A leader that is cut off may not miss an object, although its successor has deleted it.
         new("object-deleted-by-a-later-leader", ["E1"], [
             new("sim/Strict/Causes/StoreNeeds.cs", "&& (HasLaterLeader(", "&& (false && HasLaterLeader("),
+        ]),
+
+        // A leader must accept DeleteRecords, although it has found its successor in the store.
+        new("deletion-at-a-deposed-tier-leader", ["C11"], [
+            new("sim/Strict/Causes/StoreNeeds.cs", "it.Manifests.IsDeposed", "false"),
         ]),
 
         // A leader must count the fetch of a restarted voter, although that fetch still waits for a probe.

@@ -53,6 +53,17 @@ public sealed class LogDirectoryAdmin(ClusterClient cluster)
         return result.With(static response => response.Troubles);
     }
 
+    /// <summary>Starts a scrub, or asks for its progress. Kafka's response has no id.</summary>
+    internal async EngineTask<AdminResult<DescribeLogDirsResponseScrub>> Scrub(
+        NodeId broker, DescribeLogDirsRequestScrub scrub, long timeoutMs)
+    {
+        var request = new DescribeLogDirsRequest { Topics = [], Scrub = scrub };
+        var result = await Send<DescribeLogDirsResponse>(broker, request, timeoutMs);
+        return result.Value is { ErrorCode: not ErrorCode.None and var error }
+            ? AdminResult<DescribeLogDirsResponseScrub>.Refused(error)
+            : result.With(static response => response.Scrub);
+    }
+
     private async EngineTask<AdminResult<TResponse>> Send<TResponse>(
         NodeId broker, IRequest request, long timeoutMs)
         where TResponse : class, IResponse<TResponse>

@@ -191,13 +191,19 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         var walker = new BatchWalker(shard, _store.Disk, segment.File!, entry.Position);
         while (walker.Position < size
             && segment.EndOffset < target
-            && await walker.Peek(size) is { } batch
-            && batch.EndOffset <= target)
+            && await walker.Peek(size) is { } batch)
         {
-            if (batch.BaseOffset < segment.EndOffset || batch.EndOffset <= batch.BaseOffset)
+            var isAtEntry = walker.Position == entry.Position && entry.Position > 0;
+            var isAfterGap = batch.BaseOffset > segment.EndOffset && !isAtEntry;
+            if (batch.BaseOffset < segment.EndOffset || batch.EndOffset <= batch.BaseOffset
+                || (isAfterGap && !_store.MayHaveGap(batch.BaseOffset)))
             {
                 walker.Release();
                 return AfterRead(IoStatus.Failed);    // the file was damaged after it had been written
+            }
+            if (batch.EndOffset > target)
+            {
+                break;
             }
             segment.OnWritten(batch.Span);
             walker.Advance(batch);

@@ -71,6 +71,7 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
                 {
                     return Damaged(segment, known);
                 }
+                store.LogDir.OnDamageFound(store.Partition);    // a repair checks the segment
             }
             if (found.Kind != FindingKind.NoBatch)
             {

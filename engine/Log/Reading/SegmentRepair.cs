@@ -30,13 +30,20 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
 
     private bool IsUnchanged => log.IsUsable && !segment.IsRetired && segment.Checked == _life;
 
+    /// <summary>
+    /// True if the run has failed although another replica has the records: its batches do not fit, or the
+    /// file is gone or does not keep them.
+    /// </summary>
+    public bool NeedsNewFiles { get; private set; }
+
     /// <summary>Returns false if damage remains.</summary>
     public async EngineTask<bool> Run(IReadOnlyList<BatchSource> sources)
     {
         var pin = new SegmentPin(_store.Cache, segment);
-        var isLoaded = await log.Loader.Load(segment) == IoStatus.Ok;
+        var status = await log.Loader.Load(segment);
         _life = segment.Checked;
-        var isRepaired = isLoaded && await RepairAll(sources);
+        var isRepaired = status == IoStatus.Ok && await RepairAll(sources);
+        NeedsNewFiles = !isRepaired && IsUnchanged && (NeedsNewFiles || status == IoStatus.NotFound);
         if (isRepaired)
         {
             (segment.Damage, segment.UnreadableAt, segment.IsDamageReported) = (null, null, false);
@@ -65,8 +72,9 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
             }
 
             // Damage in the bytes just written is the disk's, and no copy helps.
-            if (copy is null || damage.Start.Position + copy.Length <= repairedEnd
-                || !await Write(damage.Start.Position, copy))
+            var hasReturned = damage.Start.Position + copy?.Length <= repairedEnd;
+            NeedsNewFiles = copy is null ? NeedsNewFiles : hasReturned;
+            if (copy is null || hasReturned || !await Write(damage.Start.Position, copy))
             {
                 return false;
             }
@@ -96,7 +104,7 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
             }
             if (!Belongs(batch, next) || bytes.Length > segment.SizeBytes - position)
             {
-                return null;
+                break;
             }
             copy.AddRange(bytes.Span);
             (rest, next, position) = (rest[bytes.Length..], batch.EndOffset, position + bytes.Length);
@@ -106,6 +114,7 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
                 return [.. copy];
             }
         }
+        NeedsNewFiles = true;
         return null;
     }
 

@@ -22,6 +22,8 @@ internal sealed class LogContents(IShard shard, IDisk disk, string directory, Pr
     /// <summary>The leader epoch checkpoint, or null if the file is missing or malformed.</summary>
     public LeaderEpochs? Epochs { get; private set; }
 
+    public bool HasLostSegment { get; private set; }
+
     public bool Has(string name) => _names.Contains(name);
 
     public bool Has(Offset baseOffset, string suffix) => Has(LogFileNames.OfSegment(baseOffset, suffix));
@@ -68,6 +70,7 @@ internal sealed class LogContents(IShard shard, IDisk disk, string directory, Pr
         {
             if (IsLost(baseOffset))
             {
+                HasLostSegment = true;
                 return $"{Describe(baseOffset)} is missing, although {name} and later segments are there; "
                     + "put it back";
             }

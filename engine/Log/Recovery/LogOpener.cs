@@ -56,6 +56,8 @@ internal static class LogOpener
                 ? await recovery.Run(Offset.Zero)
                 : $"{logDir.Disk.Name} cannot be written";
         }
+        var isDamaged = contents.HasLostSegment
+            || (problem is not null && recovery.Store.HasActive && !recovery.IsHindered);
         problem ??= await new RecoveryEnd(recovery.Store, recovery.State, settings).Run(opening);
         if (problem is not null && recovery.State.HasSyncFailed)
         {
@@ -67,7 +69,10 @@ internal static class LogOpener
         }
         // The log directory may have failed during the recovery.
         recovery.State.OfflineReason = problem ?? logDir.OfflineReason;
-        var log = new PartitionLog(shard, recovery.Store, recovery.State);
+        var log = new PartitionLog(shard, recovery.Store, recovery.State)
+        {
+            IsDamaged = isDamaged && !logDir.IsOffline,
+        };
         TraceOpened(shard.Trace, log, recovery.State);
         return log;
 

@@ -53,6 +53,9 @@ internal sealed class LogRecovery
     /// <summary>Whether all batches are valid but the log ends below an offset it once reached.</summary>
     public bool IsShort { get; private set; }
 
+    /// <summary>Whether a file could not be opened or written. The records may then be sound.</summary>
+    public bool IsHindered { get; private set; }
+
     /// <summary>
     /// Scans the batches from the newest usable producer snapshot at or below <paramref name="trusted"/>.
     /// Returns an error message, or null if the log is usable.
@@ -106,6 +109,12 @@ internal sealed class LogRecovery
             ? $"directory {Store.Directory} in {Store.Disk.Name} ends at offset {State.EndOffset}, "
                 + $"although it was closed at {closed}"
             : null;
+    }
+
+    private string? Hindered(string? problem)
+    {
+        IsHindered = problem is not null;
+        return problem;
     }
 
     private string? ListSegments()
@@ -241,7 +250,7 @@ internal sealed class LogRecovery
         var opened = await Store.Disk.Open(path, OpenMode.Existing);
         if (opened.File is not { } file)
         {
-            return "cannot be opened";
+            return Hindered("cannot be opened");
         }
         var start = new SegmentStart(_shard, Store.Disk, _files, segment, _settings);
         var status = await start.Find(file, from);
@@ -275,10 +284,10 @@ internal sealed class LogRecovery
         // advancing the recovery point syncs only the indexes of the active segment.
         if (await _files.Save(segment, isSynced: true) != IoStatus.Ok)
         {
-            return "has indexes that cannot be written";
+            return Hindered("has indexes that cannot be written");
         }
         var kept = await Store.Snapshots.Write(next, ProducerSnapshot.Format(State.Producers));
-        return kept == IoStatus.Ok ? null : "has a producer snapshot that cannot be written";
+        return kept == IoStatus.Ok ? null : Hindered("has a producer snapshot that cannot be written");
     }
 
     private async EngineTask<string?> EndLog(SegmentScan scan, Segment segment)
@@ -301,6 +310,6 @@ internal sealed class LogRecovery
         return IsShort
             ? $"has damaged bytes at {segment.SizeBytes} and ends at offset {scan.Expected}, although it was "
                 + $"synced up to offset {syncedEnd}"
-            : await tail.Truncate();
+            : Hindered(await tail.Truncate());
     }
 }

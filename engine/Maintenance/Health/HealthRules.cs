@@ -35,6 +35,7 @@ internal static class HealthRules
         NodeTrouble.ReplicaLacksRoom, NodeTrouble.LoginFailing, NodeTrouble.CertificateExpired,
         NodeTrouble.RestartBlocked, HangingTransactions.Kind, NodeTrouble.WithoutEffect,
         NodeTrouble.SchemaSkipped, NodeTrouble.DiskSlow, NodeTrouble.BrokerDemoted,
+        NodeTrouble.ReplicasDiffer,
         ClusterProblem.ClusterUnknown, ClusterProblem.QuorumUnknown, ClusterProblem.TopicsUnknown,
         ClusterProblem.DirectoriesUnknown,
     ];
@@ -188,8 +189,8 @@ internal static class HealthRules
                     ClusterProblem.DamagedRecords,
                     $"the log directory {name} has records that cannot be read: "
                         + Named(damaged.Select(static it => $"{it.Partition}"), NamesMax),
-                    "testbed log verify lists the damage. If it passes on another replica that is in sync, "
-                        + "stop this broker, move the partition's directory away, and start the broker");
+                    "The broker repairs them when another replica has them intact, so start the partition's "
+                        + "other brokers. testbed log verify lists the damage");
             }
         }
     }

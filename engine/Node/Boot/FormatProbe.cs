@@ -16,6 +16,8 @@ namespace Testbed.Node.Boot;
 internal static class FormatProbe
 {
     private const long TimeoutMs = 3_000;
+    private const long LeaderWaitMs = 15_000;
+    private const long PauseMs = 500;
 
     public static async EngineTask<ClusterTie> Run(
         IShard shard, NodeSettings settings, ISecurityProvider provider, IEnumerable<NetworkAddress> others)
@@ -30,16 +32,36 @@ internal static class FormatProbe
             },
         };
         var tie = ClusterTie.None;
-        foreach (var question in others.Select(it => Ask(shard, settings, it, options)).ToList())
+        foreach (var question in others.Select(it => Ask(shard, it, options)).ToList())
         {
-            var found = await question;
+            var found = TieOf(await question, settings);
             tie = found > tie ? found : tie;
         }
         return tie;
     }
 
-    private static async EngineTask<ClusterTie> Ask(
-        IShard shard, NodeSettings settings, NetworkAddress address, ConnectionOptions options)
+    /// <summary>Waits a while for another controller that hears from a leader of this cluster.</summary>
+    public static async EngineTask<bool> FindLeader(
+        IShard shard, IReadOnlyList<NetworkAddress> others, ConnectionSecurity security, string clusterId)
+    {
+        var deadline = shard.Now.PlusMs(LeaderWaitMs);
+        while (others.Count > 0 && shard.Now < deadline)
+        {
+            foreach (
+                var question in others.Select(it => Ask(shard, it, new() { Security = security })).ToList())
+            {
+                if ((await question)?.ServedClusterId == clusterId)
+                {
+                    return true;
+                }
+            }
+            await shard.Delay(PauseMs);
+        }
+        return false;
+    }
+
+    private static async EngineTask<ApiVersionsResponse?> Ask(
+        IShard shard, NetworkAddress address, ConnectionOptions options)
     {
         var connection = new BrokerConnection(shard, address, options);
         var request = new ApiVersionsRequest
@@ -51,9 +73,13 @@ internal static class FormatProbe
         };
         var outcome = await connection.Send<ApiVersionsResponse>(request, new RequestOptions(TimeoutMs));
         connection.Close();
+        return outcome.Response;
+    }
+
+    private static ClusterTie TieOf(ApiVersionsResponse? response, NodeSettings settings)
+    {
         var id = DirectoryIdentity.ClusterId(settings, []);
-        if (!outcome.TryResponse(out var response)
-            || (response.StoredClusterId != id && response.ServedClusterId != id))
+        if (response is null || (response.StoredClusterId != id && response.ServedClusterId != id))
         {
             return ClusterTie.None;
         }

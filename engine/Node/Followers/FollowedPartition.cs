@@ -74,7 +74,7 @@ internal sealed class FollowedPartition(
         && !IsInSync;
 
     /// <summary>Also true for a topic that has just been deleted.</summary>
-    public bool IsInSync => node.Image.Topic(partition.TopicId)?.Partitions[partition.Name.Partition].Isr
+    public bool IsInSync => node.ImageOf(partition)?.Isr
         .Contains(node.Settings.NodeId.Value) != false;
 
     /// <summary>

@@ -218,6 +218,10 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
                 {
                     part.ServedAt = node.Shard.Now;
                 }
+                if (result.HasEarlyAcks)
+                {
+                    node.Self.EarlyAcks.OnSeen(topic.TopicId);
+                }
                 if (part.IsThrottled)
                 {
                     node.FollowerThrottle.Spend(result.Records.Memory.Length);

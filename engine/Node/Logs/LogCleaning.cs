@@ -9,17 +9,19 @@ namespace Testbed.Node.Logs;
 
 /// <summary>
 /// The log cleaner. Compacts the node's logs one at a time, dirtiest first, until none is due. A log whose
-/// compaction fails is skipped until the next run. A damaged or uncleanable log is skipped until the node
-/// restarts.
+/// compaction fails is skipped until the next run. A damaged or uncleanable log is skipped until it is
+/// repaired, or the node restarts.
 /// </summary>
 internal sealed class LogCleaning(NodeContext node)
 {
     private const double MaxBytesPerSecond = 1e15;
 
-    private readonly List<Partition> _uncleanable = [];    // not names, which new replicas may reuse
+    // Not names, which new replicas may reuse.
+    private readonly List<(Partition Partition, int RepairCount)> _uncleanable = [];
     private readonly SortedSet<TopicPartition> _failedEarly = [];    // since the last periodic run
     private readonly AsyncLock _turn = new(node.Shard);
     private PartitionLog? _running;
+    private int _repairCount;    // of the running log, when its compaction began
     private bool _isStopped;
 
     private bool IsOn => !_isStopped && node.Values.InForce.Get(Setting.Log.CleanerThreads) > 0;
@@ -37,9 +39,11 @@ internal sealed class LogCleaning(NodeContext node)
         {
             await _turn.Take();
         }
-        _uncleanable.RemoveAll(static partition => partition.IsRemoved);
+        _uncleanable.RemoveAll(
+            static it => it.Partition.IsRemoved || it.Partition.RepairCount > it.RepairCount);
         _failedEarly.Clear();
-        var passedOver = new SortedSet<TopicPartition>(_uncleanable.ConvertAll(static one => one.Name));
+        var passedOver =
+            new SortedSet<TopicPartition>(_uncleanable.ConvertAll(static it => it.Partition.Name));
         while (IsOn && await FindDirtiest(passedOver) is var (partition, range))
         {
             var outcome = await Begin(partition, range);
@@ -66,7 +70,8 @@ internal sealed class LogCleaning(NodeContext node)
         var early = new EarlyCompaction(node.Shard);
         foreach (var partition in early.Choose(node.Partitions.All))
         {
-            if (IsOn && !_failedEarly.Contains(partition.Name) && !_uncleanable.Contains(partition)
+            if (IsOn && !_failedEarly.Contains(partition.Name)
+                && !_uncleanable.Exists(it => it.Partition == partition)
                 && await early.Prepare(partition) is { } range && IsOn)
             {
                 await CompactEarly(partition, range);
@@ -95,7 +100,7 @@ internal sealed class LogCleaning(NodeContext node)
     private EngineTask<CleanOutcome> Begin(Partition partition, CleanableRange range)
     {
         var log = partition.Log;
-        _running = log;
+        (_running, _repairCount) = (log, partition.RepairCount);
         return log.Compaction.Run(
             range, SettingsOf(log), partition.AdvanceCompactedByAll(), node.Shard.WallMs);
     }
@@ -110,7 +115,11 @@ internal sealed class LogCleaning(NodeContext node)
     {
         if (outcome.Status is CleanStatus.Damaged or CleanStatus.Uncleanable)
         {
-            _uncleanable.Add(partition);
+            _uncleanable.Add((partition, _repairCount));
+        }
+        if (outcome.Status == CleanStatus.Damaged)
+        {
+            partition.Log.LogDir.OnDamageSuspected(partition.Name);
         }
         if (outcome.Status is not (CleanStatus.Stopped or CleanStatus.Overtaken))
         {

@@ -232,6 +232,7 @@ internal sealed class ActiveController : IMetadataWatcher, IWork
         }
         if (before != Demotion?.Broker && Demotion is { } demotion)
         {
+            _shard.Trace.Mark("demotion-began");
             _shard.Trace.Emit(new DemotionChanged(demotion.Broker, demotion));
         }
     }

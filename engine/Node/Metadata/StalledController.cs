@@ -39,6 +39,7 @@ internal sealed class StalledController(IShard shard, MetadataQuorum quorum, Fun
             await shard.Delay(LookMs);
             if (Leads && quorum.Waits.OldestMs >= _patienceMs && HasOtherMajority && !areOthersSlow())
             {
+                shard.Trace.Mark("controller-stalled");
                 shard.Trace.Emit(new StalledControllerResigned(quorum.Waits.OldestMs));
                 _patienceMs = long.Max(_patienceMs, long.Min(2 * _patienceMs, PatienceMsMax));
                 quorum.Resign();

@@ -79,8 +79,9 @@ internal sealed class ClosedReplicas(NodeContext node, PartitionOpener opener)
     /// <summary>A broker cannot know that records are lost, because a disk or a broker may return.</summary>
     private string Advice(PartitionImage image) =>
         image.Leader != NodeId.None && image.Leader != node.Settings.NodeId
-            ? $"Broker {image.Leader} serves the partition. Remove the cause and restart this broker. To "
-                + "copy the records again, move the partition's directory away while this broker is stopped"
+            ? $"Broker {image.Leader} serves the partition. A damaged log is copied again when all of that "
+                + "broker's log is readable, no loss is reported, and this disk has room for a second copy. "
+                + "For another cause, remove it and restart this broker"
             : "No broker serves the partition, so keep its files. Start its other brokers, or remove the "
                 + "cause and restart this broker. See \"One log is offline\" in "
                 + "docs/operating/troubleshooting.md";

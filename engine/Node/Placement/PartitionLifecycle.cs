@@ -215,7 +215,7 @@ internal sealed class PartitionLifecycle : IMetadataWatcher, ILogDirectoryListen
     private bool IsCounted(Partition partition)
     {
         var own = _node.Settings.NodeId.Value;
-        return _node.Image.Topic(partition.TopicId)?.Partitions[partition.Name.Partition] is { } image
+        return _node.ImageOf(partition) is { } image
             && (image.IsEligible(own) || image.Doubted.Except(image.Lossy).Contains(own));
     }
 
@@ -266,6 +266,14 @@ internal sealed class PartitionLifecycle : IMetadataWatcher, ILogDirectoryListen
         _node.Partitions.Of(now.Id).ForEach(_reports.Tell);
         await RemoveUnassigned(now);
         _node.Visibility.Show(topic);
+        foreach (var partition in _node.Partitions.Of(now.Id).Where(static it => it.SetAside.Count > 0))
+        {
+            if (now.Partitions[partition.Name.Partition].Isr.Contains(_node.Settings.NodeId.Value))
+            {
+                _node.Shard.Trace.Mark("replica-copied-again");
+                await PartitionRemoval.DeleteSetAside(partition);
+            }
+        }
     }
 
     /// <summary>

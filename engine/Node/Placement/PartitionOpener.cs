@@ -71,15 +71,15 @@ internal sealed class PartitionOpener(
                 _deferred.Add(topic.Id);
                 continue;
             }
-            var log = node.Partitions.Find(topic.Id, partition.Index)?.Log;
-            if (log is null || (log.IsOffline && _locator.MayBeRecreated(topic.Id, partition, log)))
+            var open = node.Partitions.Find(topic.Id, partition.Index);
+            if (open is null || (open.Log.IsOffline && _locator.MayBeRecreated(open, partition)))
             {
                 _waiting.Enqueue((topic, partition));
                 _added++;
             }
-            else if (log.IsOffline && _locator.IsNewlyLost(topic.Id, partition, log))
+            else if (open.Log.IsOffline && _locator.IsNewlyLost(topic.Id, partition, open.Log))
             {
-                TellOfLost(log);
+                TellOfLost(open.Log);
             }
         }
     }
@@ -149,12 +149,14 @@ internal sealed class PartitionOpener(
     {
         var name = new TopicPartition(topic.Name, image.Index);
         Invariant.Assert(name.ToString() != MetadataQuorum.Directory);
+        List<(IDisk, string)> setAside = [];
         if (node.Partitions.Remove(topic.Id, image.Index) is { } lost)
         {
             node.Shard.Trace.Mark("node.lost-replica-anew");
             lost.BecomeRemoved(ErrorCode.NotLeaderOrFollower);
             await lost.Log.Close();
-            await _locator.Clear(name, topic.Id);
+            var strays = await _locator.Clear(name, topic.Id);
+            setAside = _locator.IsCopiedAgain(lost, image) ? [.. lost.SetAside, .. strays] : [];
         }
         var settings = node.SettingsOf(topic.Name);
         var logDir = await _locator.Find(name, topic.Id, image);
@@ -167,7 +169,7 @@ internal sealed class PartitionOpener(
         }
         var end = logDir is { IsOffline: false } ? Partition.KeptEnd(logDir.Disk, name, topic.Id) : null;
         var log = await OpenLog(logDir, name, topic.Id, image, end, settings.Log);
-        var partition = new Partition(name, topic.Id, log, end, settings, node.Self);
+        var partition = new Partition(name, topic.Id, log, end, settings, node.Self) { SetAside = setAside };
         if (partition.LacksRecords)
         {
             await log.LogDir.ForgetCompaction(name);

@@ -72,3 +72,19 @@ internal readonly record struct StrayPartition(string LogDirectory, string Direc
         fields.Add("directory", Directory);
     }
 }
+
+/// <summary>An unusable replica begins anew, and its old files have another name.</summary>
+internal readonly record struct ReplicaSetAside(
+    TopicPartition Partition, string LogDirectory, string Directory)
+    : ITraceEvent
+{
+    public string Name => "replica-set-aside";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("logDirectory", LogDirectory);
+        fields.Add("directory", Directory);
+    }
+}

@@ -65,14 +65,14 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
 
     private bool BlocksElection(Partition partition) =>
         !partition.Log.IsOffline
-        && node.Image.Topic(partition.TopicId)?.Partitions[partition.Name.Partition] is { } image
+        && node.ImageOf(partition) is { } image
         && image.Leader == NodeId.None
         && node.Image.Broker(node.Settings.NodeId) is { } self
         && !self.HasOnline(image.DirectoryOf(self.Id.Value));
 
     private bool IsMisplaced(Partition partition) =>
         !partition.IsRemoved
-        && node.Image.Topic(partition.TopicId)?.Partitions[partition.Name.Partition] is { } image
+        && node.ImageOf(partition) is { } image
         && image.Replicas.Contains(node.Settings.NodeId.Value)
         && image.DirectoryOf(node.Settings.NodeId.Value) is var known
         && (partition.Log.IsOffline

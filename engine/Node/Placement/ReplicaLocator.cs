@@ -3,6 +3,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Controller;
+using Testbed.Node.Replication;
 using Testbed.Node.Serving;
 
 namespace Testbed.Node.Placement;
@@ -13,7 +14,8 @@ namespace Testbed.Node.Placement;
 /// <code>
 ///   its log directory has failed       stays offline until the next startup
 ///   it is in no online log directory   is recreated empty if other replicas have the records
-///   it exists but is unusable          stays offline until the next startup
+///   it is damaged                      is recreated empty once the leader's log is known to be sound
+///   it is unusable for another reason  stays offline until the next startup
 /// </code>
 /// In all cases it is recreated empty if an operator accepts the loss with an unclean election.
 /// </remarks>
@@ -71,9 +73,14 @@ internal sealed class ReplicaLocator(
     }
 
     /// <summary>Whether this offline log may be replaced with an empty log.</summary>
-    public bool MayBeRecreated(Uuid topicId, PartitionImage image, PartitionLog log) =>
-        (IsReplaced(image) && _unplaced.Contains((topicId, image.Index)))
-        || IsLossAccepted(topicId, image, log);
+    public bool MayBeRecreated(Partition partition, PartitionImage image) =>
+        (IsReplaced(image) && _unplaced.Contains((partition.TopicId, image.Index)))
+        || IsCopiedAgain(partition, image)
+        || IsLossAccepted(partition.TopicId, image, partition.Log);
+
+    /// <summary>After a possible loss, the damaged log may have records that the leader lacks.</summary>
+    public bool IsCopiedAgain(Partition partition, PartitionImage image) =>
+        partition.MayBeCopiedAgain && image is { Loss: null, Isr.Count: > 0 } && IsReplaced(image);
 
     /// <summary>
     /// Tracks whether this offline log is lost, which means that the metadata assigns it to no online
@@ -92,17 +99,25 @@ internal sealed class ReplicaLocator(
     }
 
     /// <summary>Renames all remains of a replica to "-stray" before the replica is recreated.</summary>
-    public async EngineTask Clear(TopicPartition name, Uuid topicId)
+    /// <returns>The new names.</returns>
+    public async EngineTask<List<(IDisk Disk, string Directory)>> Clear(TopicPartition name, Uuid topicId)
     {
+        List<(IDisk, string)> strays = [];
         _lost.Remove((topicId, name.Partition));
         while (await Holder(name, topicId) is { } logDir)
         {
-            if (await PartitionDirectory.RenameToStray(
-                node.Shard, logDir.Disk, name.ToString()) != IoStatus.Ok)
+            var stray = DirectoryNames.OfStray(name.ToString(), node.Shard.Random("ids").NextUuid());
+            if ((await logDir.Disk.Rename(name.ToString(), stray)).IsOk)
+            {
+                strays.Add((logDir.Disk, stray));
+                node.Shard.Trace.EmitIfListening(new ReplicaSetAside(name, logDir.Disk.Name, stray));
+            }
+            else
             {
                 logDir.Fail($"{logDir.Disk.Name}/{name} cannot be renamed");
             }
         }
+        return strays;
     }
 
     /// <summary>

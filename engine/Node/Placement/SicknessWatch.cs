@@ -24,8 +24,9 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
 
     private readonly bool _judgesPeers = !node.Settings.Values.IsGiven(Setting.Replica.LagTimeMaxMs);
     private readonly DelayMeter _timers = new();
-    private List<(int Broker, Slowness AsLeader, Slowness AsFollower)> _peers = [];
+    private List<Peer> _peers = [];
     private (Slowness Disk, Slowness Process, bool IsCordoned) _own;
+    private List<Uuid> _earlyAckTopics = [];    // of the last heartbeat
     private Instant _pausedUntil;
     private int _demoted = -1;
     private bool _hasNewRole;
@@ -40,9 +41,14 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
     {
         (request.DiskSlowness, request.ProcessSlowness) = ((sbyte)_own.Disk, (sbyte)_own.Process);
         request.RefusesLeadership = IsCordoned();
+        request.EarlyAckTopics = _earlyAckTopics = EarlyAckTopics();
+        request.HasStoppedEarlyAcks = node.Self.EarlyAcks.AreStopped;
         request.Peers = _peers.ConvertAll(static it => new BrokerHeartbeatRequestPeer
         {
-            BrokerId = it.Broker, AsLeader = (sbyte)it.AsLeader, AsFollower = (sbyte)it.AsFollower,
+            BrokerId = it.Broker,
+            BrokerEpoch = it.Epoch,
+            AsLeader = (sbyte)it.AsLeader,
+            AsFollower = (sbyte)it.AsFollower,
         });
     }
 
@@ -55,6 +61,10 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
             node.Self.IsrKeeper?.CheckAll();
         }
         CheckDeposed();
+        if (CheckEarlyAcks())
+        {
+            sendHeartbeat();
+        }
     }
 
     /// <summary>The former leader may be demoted, and writes wait until it has left the ISR.</summary>
@@ -74,6 +84,18 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
     }
 
     private bool IsCordoned() => node.Values.InForce.Get(Setting.Controller.LeadershipCordoned);
+
+    private List<Uuid> EarlyAckTopics() =>
+        node.Self.EarlyAcks.Topics(node.Partitions.All, mayForget: _demoted < 0);
+
+    /// <summary>Returns true if the controller must learn of a change.</summary>
+    private bool CheckEarlyAcks()
+    {
+        var (acks, isUnfit) = (node.Self.EarlyAcks, _demoted == node.Settings.NodeId.Value || IsCordoned());
+        var hasChanged = acks.AreStopped != isUnfit;
+        acks.AreStopped = isUnfit;
+        return hasChanged || !EarlyAckTopics().SequenceEqual(_earlyAckTopics);
+    }
 
     private async EngineTask Watch()
     {
@@ -100,25 +122,24 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
         var hasChanged = own != _own || !peers.Where(IsLate).SequenceEqual(_peers.Where(IsLate));
         (_own, _peers) = (own, peers);
         CheckDeposed();
-        if (hasChanged)
+        if (CheckEarlyAcks() || hasChanged)
         {
             sendHeartbeat();
         }
 
-        static bool IsLate((int, Slowness AsLeader, Slowness AsFollower) peer) =>
-            peer is not (_, Slowness.None, Slowness.None);
+        static bool IsLate(Peer peer) => peer is not (_, _, Slowness.None, Slowness.None);
     }
 
-    private List<(int Broker, Slowness AsLeader, Slowness AsFollower)> RatePeers()
+    private List<Peer> RatePeers()
     {
         var peers = new SortedDictionary<int, (Slowness AsLeader, Slowness AsFollower)>();
         foreach (var (broker, slowness) in fetchers.Leaders.Where(static it => it.Slowness is not null))
         {
             peers[broker] = (slowness!.Value, Slowness.None);
         }
-        foreach (var (broker, slowness) in node.Self.Delays.Rate())
+        foreach (var (broker, epoch, slowness) in node.Self.Delays.Rate())
         {
-            if (slowness == Slowness.None || IsAwaited(broker))
+            if (epoch == EpochOf(broker) && (slowness == Slowness.None || IsAwaited(broker)))
             {
                 peers[broker] = (peers.GetValueOrDefault(broker).AsLeader, slowness);
             }
@@ -127,7 +148,10 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
                 node.Self.Delays.Forget(broker);
             }
         }
-        return [.. peers.Select(static it => (it.Key, it.Value.AsLeader, it.Value.AsFollower))];
+        return [.. peers.Select(
+            it => new Peer(it.Key, EpochOf(it.Key), it.Value.AsLeader, it.Value.AsFollower))];
+
+        long EpochOf(int broker) => node.Image.Broker(new NodeId(broker))?.Epoch ?? -1;
     }
 
     /// <summary>A follower that is still opening its log, or catching up, delays no write.</summary>
@@ -152,4 +176,6 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
             }
         }
     }
+
+    private readonly record struct Peer(int Broker, long Epoch, Slowness AsLeader, Slowness AsFollower);
 }

@@ -189,10 +189,30 @@ internal sealed class EffectRunner(
             _ => response.Reply with { Batches = batches },
         };
         Respond(response.Token, reply);
+        if (isLeading && batches is null && response.Start >= log.Start)
+        {
+            StepAside();
+        }
     }
 
-    private async EngineTask Respond(RespondWithSnapshot response) =>
+    /// <summary>Lets another voter serve the metadata that this one cannot read.</summary>
+    private void StepAside()
+    {
+        if (core.Voters.Count > 1)
+        {
+            shard.Trace.Mark("damaged-controller-resigned");
+            input(it => it.Resign(shard.Now));
+        }
+    }
+
+    private async EngineTask Respond(RespondWithSnapshot response)
+    {
         Respond(response.Token, await snapshots.Read(response.Call, Plain(ErrorCode.None)));
+        if (response.Call.Position == 0 && await snapshots.IsDamaged(response.Call.Snapshot))
+        {
+            StepAside();
+        }
+    }
 
     private async EngineTask Install(SnapshotId id)
     {

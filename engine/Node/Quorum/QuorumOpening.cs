@@ -19,6 +19,9 @@ internal sealed class QuorumOpening
     private readonly QuorumSettings _settings;
     private readonly SnapshotStore _snapshots;
     private readonly List<IMetadataRecord> _credentials = [];    // those of the log after the snapshot
+    private QuorumLog? _log;
+    private SnapshotId? _sound;    // the newest snapshot, if it can be read
+    private bool _isDamaged;
 
     private QuorumOpening(IShard shard, LogDirectory logDir, QuorumSettings settings)
     {
@@ -32,9 +35,27 @@ internal sealed class QuorumOpening
     /// Opens the replica in a log directory. On failure, returns a null quorum and a message for the
     /// operator; the node must then not start.
     /// </summary>
-    public static EngineTask<(MetadataQuorum? Quorum, string? Problem)> Open(
-        IShard shard, LogDirectory logDir, QuorumSettings settings, IMetadataListener listener) =>
-        new QuorumOpening(shard, logDir, settings).Open(listener);
+    public static async EngineTask<(MetadataQuorum? Quorum, string? Problem)> Open(
+        IShard shard, LogDirectory logDir, QuorumSettings settings, IMetadataListener listener)
+    {
+        var first = new QuorumOpening(shard, logDir, settings);
+        var (quorum, problem) = await first.Open(listener);
+        if (!first._isDamaged
+            || logDir.IsOffline || settings.FindsLeader is null || !await settings.FindsLeader())
+        {
+            return (quorum, problem);
+        }
+        if (first._log is not null)
+        {
+            await first._log.Close();
+        }
+        if (!await DamagedQuorumLog.SetAside(logDir.Disk, first._sound))
+        {
+            return (null, problem);
+        }
+        shard.Trace.Emit(new QuorumLogSetAside(problem!));
+        return await new QuorumOpening(shard, logDir, settings).Open(listener);
+    }
 
     private async EngineTask<(MetadataQuorum? Quorum, string? Problem)> Open(IMetadataListener listener)
     {
@@ -50,7 +71,7 @@ internal sealed class QuorumOpening
         {
             return (null, $"snapshot {newest} of the metadata log cannot be read; put back a copy of it");
         }
-        var log = await QuorumLog.Open(_shard, _logDir, oldest.End);
+        var log = _log = await QuorumLog.Open(_shard, _logDir, oldest.End);
         var (status, saved) = await log.ReadState();
         if (log.Problem is null && saved is null && status != IoStatus.NotFound)
         {
@@ -58,6 +79,7 @@ internal sealed class QuorumOpening
         }
         if (log.Problem is null && log.Start > newest.End)
         {
+            _isDamaged = true;
             return (null, $"the metadata log begins at {log.Start}, but no snapshot covers earlier records");
         }
         if (log.Problem is null && !SnapshotRules.IsContinued(newest, log.Start, log.End, log.Epochs))
@@ -71,9 +93,11 @@ internal sealed class QuorumOpening
         }
         if (log.Problem is { } problem || await ReadVoters(log, snapshot) is not { } voters)
         {
+            _isDamaged = log.IsDamaged;
             return (null, log.Problem ?? "the metadata log cannot be read");
         }
-        if (log.End == Offset.Zero && _settings.EmptyLogProblem is { } refusal)
+        if (log.End == Offset.Zero
+            && saved is not { HasLostLog: true } && _settings.EmptyLogProblem is { } refusal)
         {
             return (null, refusal);
         }
@@ -134,7 +158,12 @@ internal sealed class QuorumOpening
     private async EngineTask<MetadataSnapshot?> Read(SnapshotId id)
     {
         var read = await _snapshots.Read(id, 0, int.MaxValue);
-        return read is { } whole ? MetadataSnapshot.TryRead(id, whole.Bytes) : null;
+        var snapshot = read is { } whole ? MetadataSnapshot.TryRead(id, whole.Bytes) : null;
+        _sound = snapshot?.Id;
+
+        // Valid batches with unknown records are those of a newer release.
+        _isDamaged = snapshot is null && read is { } some && !MetadataSnapshot.IsWhole(some.Bytes);
+        return snapshot;
     }
 
     /// <summary>

@@ -12,9 +12,13 @@ internal sealed class FollowerDelays(IShard shard)
 {
     private readonly SortedDictionary<int, Follower> _followers = [];
 
-    public void OnFetch(int broker)
+    public void OnFetch(int broker, long brokerEpoch)
     {
-        if (_followers.TryGetValue(broker, out var follower) && follower.AnsweredAt is { } at)
+        if (_followers.GetValueOrDefault(broker) is not { } follower || follower.Epoch != brokerEpoch)
+        {
+            _followers[broker] = follower = new(brokerEpoch);    // a restart is no delay
+        }
+        if (follower.AnsweredAt is { } at)
         {
             if (follower.Bytes > 0)
             {
@@ -26,23 +30,26 @@ internal sealed class FollowerDelays(IShard shard)
 
     public void OnResponded(int broker, long bytes)
     {
-        if (!_followers.TryGetValue(broker, out var follower))
+        if (_followers.TryGetValue(broker, out var follower))
         {
-            _followers[broker] = follower = new();
+            (follower.AnsweredAt, follower.Bytes) = (shard.Now, bytes);
         }
-        (follower.AnsweredAt, follower.Bytes) = (shard.Now, bytes);
     }
 
-    public List<(int Broker, Slowness Slowness)> Rate() =>
+    public List<(int Broker, long Epoch, Slowness Slowness)> Rate() =>
     [
         .. _followers.Select(it => (
-            it.Key, it.Value.Meter.Rate(shard.Now.MsSince(it.Value.AnsweredAt ?? shard.Now), shard.Now))),
+            it.Key,
+            it.Value.Epoch,
+            it.Value.Meter.Rate(shard.Now.MsSince(it.Value.AnsweredAt ?? shard.Now), shard.Now))),
     ];
 
     public void Forget(int broker) => _followers.Remove(broker);
 
-    private sealed class Follower
+    private sealed class Follower(long epoch)
     {
+        public long Epoch => epoch;
+
         public DelayMeter Meter { get; } = new();
 
         /// <summary>Null while a fetch is at the leader.</summary>

@@ -54,6 +54,9 @@ internal sealed class LeaderCore
 
     public Offset EpochStart { get; }
 
+    /// <summary>The end of the last record that was acknowledged without waiting for the followers.</summary>
+    public Offset EarlyAckEnd { get; set; }
+
     /// <summary>All records below this offset are committed. It never decreases.</summary>
     public Offset HighWatermark { get; private set; }
 

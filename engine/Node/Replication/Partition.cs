@@ -112,6 +112,14 @@ internal sealed class Partition : ILogListener
     /// <summary>Until this time, a repair or another leader may soon serve the damaged records.</summary>
     internal Instant RepairDue { get; set; }
 
+    internal int RepairCount { get; set; }
+
+    /// <summary>True if the log is damaged, and the leader's is known to be sound.</summary>
+    internal bool MayBeCopiedAgain { get; set; }
+
+    /// <summary>The directories of the damaged log that this one replaces, until it is in sync.</summary>
+    internal List<(IDisk Disk, string Directory)> SetAside { get; init; } = [];
+
     /// <summary>True when this node leads and the ISR is large enough to commit records.</summary>
     public bool HasEnoughInSync => Leading?.HasEnoughInSync(Terms) ?? false;
 

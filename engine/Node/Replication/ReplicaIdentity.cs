@@ -32,6 +32,8 @@ internal sealed class ReplicaIdentity(
 
     internal FollowerDelays Delays { get; } = new(shard);
 
+    internal EarlyAcks EarlyAcks { get; } = new(shard);
+
     /// <summary>The follower that stays out of each ISR which can do without it.</summary>
     internal int? Demoted { get; set; }
 

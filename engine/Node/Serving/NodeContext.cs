@@ -180,6 +180,10 @@ internal sealed class NodeContext
     public Partition? Find(string topic, int index) =>
         Image.Topic(topic) is { } known ? Partitions.Find(known.Id, index) : null;
 
+    /// <summary>Returns what the metadata says of a replica's partition; null if it is deleted.</summary>
+    public PartitionImage? ImageOf(Partition partition) =>
+        Image.Topic(partition.TopicId)?.Partitions[partition.Name.Partition];
+
     /// <summary>
     /// Finds a partition by topic id, or by name when the id is null. Returns null and the error for the
     /// response when this node has no such replica.

@@ -13,6 +13,7 @@ using Testbed.Node.Metadata;
 using Testbed.Node.Placement;
 using Testbed.Node.Quorum;
 using Testbed.Node.Registry;
+using Testbed.Node.Repairs;
 using Testbed.Node.Serving;
 using Testbed.Node.Settings;
 using Testbed.Node.Shares;
@@ -154,8 +155,14 @@ internal sealed class ConsoleLog(NodeLog log) : ITraceListener
                 + $"{it.File} are from another replica. Check the disk.",
             CleaningStopped cleaning => $"{Name(cleaning.Partition)} is not compacted: {cleaning.Reason}.",
             LogWentOffline log => $"{Name(log.Partition)} is offline here: {log.Reason}. Unless other "
-                + "brokers have its records, clients get KAFKA_STORAGE_ERROR for it; repair the disk or the "
-                + "file and restart the broker.",
+                + "brokers have its records, clients get KAFKA_STORAGE_ERROR for it. `testbed health` says "
+                + "what to do.",
+            ReplicaSetAside it => $"{Name(it.Partition)} begins anew here, and its old files are in "
+                + $"{it.LogDirectory}/{it.Directory}. Check the disk.",
+            ReplicasDiffer it => $"{it.Words}. `testbed health` says what to do.",
+            QuorumLogSetAside it =>
+                $"the metadata log is fetched again from the other controllers: {it.Reason}. "
+                + "Until then its old files end in .torn. Check the disk.",
             ReplicaDirectoryMissing it => $"{Name(it.Partition)} has no directory in {it.LogDirectory}, and "
                 + "is copied again from another replica. Unless you have removed the directory, check "
                 + "the disk.",
@@ -164,8 +171,8 @@ internal sealed class ConsoleLog(NodeLog log) : ITraceListener
                 + "whether another broker serves the partition.",
             DiskOperationFailed disk => $"a disk operation failed in {disk.Directory}: {disk.Reason}. Check "
                 + "whether the disk is full, broken or mounted read-only.",
-            LogDamageFound damage => $"{Name(damage.Partition)} has damaged bytes: {damage.Reason}. Clients "
-                + "get CORRUPT_MESSAGE for them; the rest of the partition is served. Check the disk; "
+            LogDamageFound damage => $"{Name(damage.Partition)} has damaged bytes: {damage.Reason}. Unless "
+                + "another replica repairs them, clients get CORRUPT_MESSAGE for them. Check the disk; "
                 + "`testbed log verify` lists all damage.",
             LogGapFound gap => $"{Name(gap.Partition)} lacks offsets {gap.Start} to {gap.End - 1}. Unless "
                 + "the topic was once compacted, a segment is lost or damaged: run `testbed log verify`.",

@@ -23,7 +23,7 @@ internal sealed record NodeReading(NodeStatus Status)
         NodeTrouble.TaskStopped, NodeTrouble.StoreFailing, NodeTrouble.StoreSlow, NodeTrouble.ObjectDamaged,
         NodeTrouble.ClientsRefused, NodeTrouble.PossibleLoss, NodeTrouble.WithoutEffect,
         NodeTrouble.SchemaSkipped,
-        NodeTrouble.DiskSlow, NodeTrouble.BrokerDemoted,
+        NodeTrouble.DiskSlow, NodeTrouble.BrokerDemoted, NodeTrouble.ReplicasDiffer,
         NodeTrouble.StoreConflict, NodeTrouble.StoreCopying, NodeTrouble.DeadLettersBlocked,
         NodeTrouble.LoginFailing, NodeTrouble.CertificateExpired, NodeTrouble.CertificateExpiring,
     ];

@@ -14,7 +14,7 @@ internal static class LogPromiseRows
         PromiseRow.Oracle(
             "L2",
             "Every stored batch has a valid checksum, and a corrupt batch is never served.",
-            "StoredIsSound, SentIsSound"),
+            "StoredIsSound, SentIsSound, RepairsAreSound"),
         PromiseRow.Oracle(
             "L3",
             "Leader epochs never decrease within a log.",
@@ -23,7 +23,9 @@ internal static class LogPromiseRows
             "L4",
             "A leader epoch and an offset always identify the same batch on all nodes.",
             "EpochNamesOneBatch"),
-        PromiseRow.Oracle("L5", "Replicas have the same batches once they are in sync.", "ReplicasAreAlike"),
+        PromiseRow.Oracle(
+            "L5", "Replicas have the same batches once they are in sync.", "ReplicasAreAlike, "
+                + "RepairsAreSound"),
         PromiseRow.Oracle(
             "L6",
             "Log start offset <= last stable offset <= high watermark <= log end offset.",

@@ -141,12 +141,16 @@ internal static class ReplicationPromiseRows
             "StopsKeepPromises"),
         PromiseRow.Oracle(
             "V10", "A procedure does its work and ends, or stops with a true cause.", "ProceduresEnd"),
+        PromiseRow.Oracle("V11", "With one sick broker, writes resume within seconds.", "SicknessTrial"),
+        PromiseRow.Oracle(
+            "V12", "A scrub finds damage, and has it repaired if one good copy is left.", "RepairTrial"),
         PromiseRow.Oracle("E1", "Each error response has a cause.", "ErrorsHaveCauses, LeadersTakeRecords"),
         PromiseRow.Oracle(
             "E2", "Each closed connection and each timeout has a cause.", "ConnectionsStayOpen"),
         PromiseRow.Oracle("E3", "A request waits no longer than its condition needs.", "ResponsesArePrompt"),
         PromiseRow.Oracle(
-            "E4", "Each election, fencing, ISR shrink and truncation has a cause.", "ChangesHaveCauses"),
+            "E4", "Each election, fencing, demotion, ISR shrink and truncation has a "
+                + "cause.", "ChangesHaveCauses"),
         PromiseRow.Oracle("E5", "Only Produce requests of one connection overlap.", "RequestsTakeTurns"),
     ];
 }

@@ -4,6 +4,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Models.Histories;
+using Testbed.Node.Quorum;
 using Testbed.Sim.Formats;
 
 namespace Testbed.Sim.Oracles;
@@ -39,6 +40,9 @@ internal sealed class DamageIsNotTruncated(
                 break;
             case SegmentsDeleted deleted:
                 RemoveUpTo(Of(node, deleted.Partition).Ends, deleted.StartOffset);
+                break;
+            case QuorumLogSetAside:    // the files are kept
+                _synced.Remove((node.Value, new TopicPartition(MetadataQuorum.Topic, 0)));
                 break;
             case LogOpened opened:
                 Judge(world, world.Node(node), opened);

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Models.Histories;
+using Testbed.Node.Placement;
 using Testbed.Node.Quorum;
 using Testbed.Sim.Formats;
 
@@ -27,6 +28,10 @@ internal sealed class LogOracle(LogIdentities identities) : IOracle
         if (happened is ReplicaReplaced replaced)
         {
             identities.OnReplaced(replaced.Partition, node);
+        }
+        if (happened is ReplicaSetAside aside)
+        {
+            identities.OnReplaced(aside.Partition, node);
         }
         if (LogFacts.PartitionOf(happened) is not { } partition)
         {

@@ -38,12 +38,20 @@ internal static class FaultSchedule
     {
         var damaged = plan with { Mode = SearchMode.Damage, Promises = PromiseScope.Safety };
         var faults = Draw(damaged with { Seed = random.Next() }).Concat(plan.Faults);
+        return AddScrubs(damaged, random) with
+        {
+            Faults = [.. faults.DistinctBy(static fault => fault.Id).OrderBy(static fault => fault.AtMs)],
+        };
+    }
+
+    /// <summary>Lets the brokers check and compare their replicas every few seconds.</summary>
+    public static Plan AddScrubs(Plan plan, Prng random)
+    {
         var scrubMs = $"{random.Between(1_000, 10_000)}";
-        return damaged with
+        return plan with
         {
             Nodes = [.. plan.Nodes.Select(
                 it => it with { Settings = it.Settings.SetItem("log.scrub.interval.ms", scrubMs) })],
-            Faults = [.. faults.DistinctBy(static fault => fault.Id).OrderBy(static fault => fault.AtMs)],
         };
     }
 

@@ -15,6 +15,8 @@ internal static class HealthDraw
     [
         new("health-passed", 500), new("health-failed", 500), new("health-named-block", 500),
         new("store-rolled-back", 1_000), new("quorum-ended", 500),
+        new("sickness-passed", 500), new("damage-repaired", 500), new("health-named-damage", 500),
+        new("replica-copied-again", 1_000),
     ];
 
     public static Plan AddTo(Plan plan, Prng random)
@@ -25,7 +27,15 @@ internal static class HealthDraw
             var node = nodes[random.Below(nodes.Count)];
             watcher = watcher with { BlockedNode = node, Blocker = BlockerOf(plan, random) };
         }
+        watcher = watcher with
+        {
+            SickNode = random.Chance(1, 2) ? Broker() : null,
+            IsFrozen = random.Chance(1, 2),
+            DamagedNode = random.Chance(2, 3) ? Broker() : null,
+        };
         return CanAsk(plan) ? plan with { Clients = [.. plan.Clients, watcher] } : plan;
+
+        int Broker() => random.Shuffled(plan.Nodes.Where(static it => it.IsBroker))[0].Id;
     }
 
     /// <summary>A node at its limit of connections rightly refuses a trial, and damage may last.</summary>

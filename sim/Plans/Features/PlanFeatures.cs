@@ -95,6 +95,7 @@ internal static class PlanFeatures
             Marks = [new("snapshot-refused", 1_000)],
         },
 
+        new("scrubs", OneIn: 4, FaultSchedule.AddScrubs),
         new("registry", OneIn: 5, RegistryDraw.AddTo)
         {
             Marks = RegistryDraw.Marks,
@@ -136,8 +137,8 @@ internal static class PlanFeatures
         {
             Marks =
             [
-                new("fault.hung-disk", 500), new("broker-demoted", 500), new("demoted-follower-dropped", 500),
-                new("stalled-controller-resigned", 1_000), new("stalled-leader-deposed", 1_000),
+                new("fault.hung-disk", 500), new("demotion-began", 500), new("demoted-follower-dropped", 500),
+                new("controller-stalled", 1_000), new("stalled-leader-deposed", 1_000),
             ],
         },
         new("lost-minority", OneIn: 4, LastingFaultsDraw.LostMinority)

@@ -34,6 +34,9 @@ internal sealed class HealthIsTrue(MaintenanceStage stage, Cluster cluster)
     /// <summary>The mistake of the latest check; null once a check has told the truth.</summary>
     public BrokenPromise? Untruth { get; private set; }
 
+    /// <summary>Null until the watcher has started.</summary>
+    public ClientContext? Client => _client;
+
     public void OnStarted(ClientContext client) => _client = client;
 
     /// <summary>Repeats the check until it tells the truth, if the plan has a watcher.</summary>
@@ -48,6 +51,12 @@ internal sealed class HealthIsTrue(MaintenanceStage stage, Cluster cluster)
         check.Problems.Exists(static it => HealthRules.IsOfStore(it.Kind))
             ? null
             : "health does not say that the object store is an outdated copy");
+
+    /// <summary>Repeats the check until it names a broker with damaged records.</summary>
+    public void BeginWithDamaged(int node) => Begin(check =>
+        check.Problems.Exists(it => it.Node == node && it.Kind == ClusterProblem.DamagedRecords)
+            ? null
+            : $"health does not say that broker {node} has damaged records");
 
     public void BeginWithoutQuorum() => Begin(static check =>
         check.Problems.Exists(static it => it.IsUnknown) ? null : "health does not miss the quorum");

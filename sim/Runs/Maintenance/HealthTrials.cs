@@ -34,7 +34,8 @@ internal sealed class HealthTrials
     private World World => _cluster.World;
 
     /// <param name="untilTrue">Calls its argument, and runs the world until the check is true.</param>
-    public void Run(Action<Action> untilTrue)
+    /// <param name="until">The world must not run beyond this time.</param>
+    public void Run(Action<Action> untilTrue, Instant until)
     {
         var health = _stage.Health;
         untilTrue(() => health.Begin(down: []));
@@ -47,6 +48,21 @@ internal sealed class HealthTrials
             block.End(World.Now);
             untilTrue(() => health.Begin(down: []));
         }
+        if (_plan.SickNode is { } sick && MayGoOn())
+        {
+            new SicknessTrial(_stage, _cluster, health.Client!, until).Run(sick, _plan.IsFrozen);
+            untilTrue(() => health.Begin(down: []));
+        }
+        if (_plan.DamagedNode is { } damaged && MayGoOn())
+        {
+            if (!new RepairTrial(_cluster, health.Client!, until).Run(damaged))
+            {
+                untilTrue(() => health.BeginWithDamaged(damaged));
+                World.Trace.Mark(new NodeId(damaged), "health-named-damage");
+                return;
+            }
+            untilTrue(() => health.Begin(down: []));
+        }
         if (IsCopyOutdated())
         {
             untilTrue(RollStoreBack);
@@ -55,6 +71,8 @@ internal sealed class HealthTrials
         {
             untilTrue(EndQuorum);
         }
+
+        bool MayGoOn() => health.Client is not null && World.Violation is null && World.Now < until;
     }
 
     private void CopyStore() => (_storeCopy, _copiedMarks) = (World.Store.Bucket.Copy(), LastMarks());

@@ -51,6 +51,10 @@ internal sealed class ChangesHaveCauses(Cluster cluster, Disturbances disturbanc
         {
             world.Fail(new BrokenPromise(PromiseId, $"{words}, which no fault or operator explains"), node);
         }
+        if (happened is DemotionChanged { Demotion: not null } && disturbances.IsSettledSince(time))
+        {
+            world.Trace.Mark(node, "demoted-without-fault");
+        }
         if (happened is FollowingBegan began)
         {
             _changedAt[began.Partition] = time;

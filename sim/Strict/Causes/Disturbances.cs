@@ -220,7 +220,7 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
         machine.Running is { Quorum.Leader.Value: >= 0 } node
         && (!machine.IsBroker || ImageFacts.IsActive(node.Metadata.Image, machine.Node.Id.Value));
 
-    private bool IsSettledSince(Instant time)
+    public bool IsSettledSince(Instant time)
     {
         Look();
         return _formedAt < time && _settledAt < time;

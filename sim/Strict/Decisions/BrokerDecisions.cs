@@ -185,7 +185,8 @@ internal static class BrokerDecisions
                     it.Leader.Value != leader || !room.IsFull(image, it, leader) || !hasSuccessor,
                     "a full leader must hand over to an in-sync replica with ample room");
                 step.Require(
-                    !isJudged || !sickness.IsUnfit(topic.Id, it, it.Leader.Value) || !hasSuccessor,
+                    !isJudged || !sickness.IsUnfit(topic.Id, it, it.Leader.Value) || !hasSuccessor
+                        || sickness.MayLoseRecords(topic.Id, it),
                     "a demoted, cordoned or damaged leader must hand over to a fit replica");
             }
         }

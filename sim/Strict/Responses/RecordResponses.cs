@@ -21,6 +21,8 @@ internal static class RecordResponses
 
     public static string? Problem(Answer answer, IResponse response) => (answer.Call.Request, response) switch
     {
+        (FetchRequest { Topics: [{ Partitions: [{ DigestEnd: >= 0 }] }] }, _) =>
+            null,    // see RepairsAreSound
         (FetchRequest request, FetchResponse told) => Problem(answer, request, told) ?? Hints(answer, told),
         (ProduceRequest request, ProduceResponse told) =>
             Problem(answer, request, told) ?? Hints(answer, told),

@@ -77,26 +77,35 @@ public sealed class LostReplicaTests : IOracle
     [InlineData(3, false)]
     [InlineData(2, false)]
     [InlineData(2, true)]
-    public void It_is_copied_anew_once_its_directory_is_away(int replicas, bool isLeader)
+    public void It_is_copied_anew_and_its_files_are_kept_until_then(int replicas, bool isLeader)
     {
         Create(replicas, minInSync: 2);
         var hit = isLeader ? Image.Leader : new NodeId(Image.Replicas.First(id => id != Image.Leader.Value));
+
         Restart(hit, isDamaged: true);
-        _bench.World.RunForMs(SoonMs);
-        Assert.DoesNotContain(hit.Value, Image.Isr);
-        Assert.Equal((hit, new ReplicaLost(Partition, "data", "t-0")), Assert.Single(_told));
 
-        Restart(hit);
-        _bench.World.RunForMs(SoonMs);
+        _bench.Until(() => HasStray(hit));
         Assert.DoesNotContain(hit.Value, Image.Isr);
-        Assert.Equal(2, _told.Count);
-
-        Rename(hit, "t-0", "kept");
-        Restart(hit);
-        _bench.Until(() => Image.Isr.Count == replicas);
+        _bench.Until(() => !HasStray(hit));
         Assert.Equal(new Offset(Records), LogOf(hit).EndOffset);
-        Assert.Contains("kept/00000000000000000000.log", _bench.World.Node(hit).Disks[0].FilePaths());
+        _bench.Until(() => Image.Isr.Count == replicas, 100);
         _bench.SendAll(Partition, 1);
+    }
+
+    /// <summary>The files have good copies of records that the leader cannot read.</summary>
+    [Fact]
+    public void It_stays_as_it_is_while_the_leader_is_damaged_too()
+    {
+        Create(replicas: 2, minInSync: 1);
+        var hit = new NodeId(Image.Replicas.First(id => id != Image.Leader.Value));
+        _bench.World.Node(Image.Leader).Disks[0].FlipBit("t-0/00000000000000000000.log", 900_000);
+        _bench.World.RunForMs(30_000);
+
+        Restart(hit, isDamaged: true);
+        _bench.World.RunForMs(30_000);
+
+        Assert.False(HasStray(hit));
+        Assert.Equal((hit, new ReplicaLost(Partition, "data", "t-0")), Assert.Single(_told));
     }
 
     [Fact]
@@ -139,9 +148,7 @@ public sealed class LostReplicaTests : IOracle
         Assert.Equal(ErrorCode.None, _bench.ElectUncleanly(Partition));
         _bench.SendAll(Partition, 1);
         Assert.Equal((hit, new Offset(1)), (Image.Leader, LogOf(hit).EndOffset));
-        Assert.Contains(
-            _bench.World.Node(hit).Disks.SelectMany(static disk => disk.FilePaths()),
-            static path => path.StartsWith("t-0.", StringComparison.Ordinal) && path.Contains("-stray/"));
+        Assert.True(HasStray(hit));
         Restart(hit);
         _bench.Until(() => Image.Leader == hit);
         Assert.Equal(new Offset(1), LogOf(hit).EndOffset);
@@ -153,6 +160,8 @@ public sealed class LostReplicaTests : IOracle
     {
         Create(replicas: 3, minInSync: 2);
         var hit = _bench.Others[0];
+        _bench.Ids.Where(id => id != hit).ToList().ForEach(Damage);    // so that no copy can replace it
+        _bench.World.RunForMs(30_000);
         var messages = new MessageLog();
         _bench.World.Trace.AddMessageWatcher(messages);
         Restart(hit, isDamaged: true);
@@ -164,10 +173,9 @@ public sealed class LostReplicaTests : IOracle
         var end = _bench.Node(hit).Metadata.Image.AppliedEnd;
         for (var i = 0; i < 3; i++)
         {
-            _bench.Crash(_bench.Others[1], CrashKind.Process);
+            AlterConfigOp[] change = [new("retention.ms", $"{3_600_000 + i}")];
+            _bench.Run(() => _bench.Admin.AlterConfigs(ConfigResourceKind.Topic, "t", change, 5_000));
             _bench.World.RunForMs(SoonMs);
-            _bench.World.Restart(_bench.Others[1]);
-            _bench.Until(() => _bench.IsReady);
         }
 
         Assert.True(_bench.Node(hit).Metadata.Image.AppliedEnd > end);
@@ -191,6 +199,10 @@ public sealed class LostReplicaTests : IOracle
         _bench.Node(_bench.Running).Metadata.Image.Topic("t")!.Partitions[0];
 
     private PartitionLog LogOf(NodeId node) => _bench.Node(node).Partitions.Find("t", 0)!.Log;
+
+    private bool HasStray(NodeId node) => _bench.World.Node(node).Disks
+        .SelectMany(static disk => disk.FilePaths())
+        .Any(static path => path.StartsWith("t-0.", StringComparison.Ordinal) && path.Contains("-stray/"));
 
     private void Begin(string logDirs)
     {

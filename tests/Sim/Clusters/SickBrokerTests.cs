@@ -5,6 +5,8 @@ using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Sim;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
+using Testbed.Wire.Records;
 using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
@@ -114,6 +116,69 @@ public sealed class SickBrokerTests
         Assert.Equal((epoch, 3), (State.PartitionEpoch, State.Isr.Count));
         Assert.Equal(ErrorCode.None, _bench.Reassign(Orders.Topic, replicas[0]));
         _bench.Until(() => State.Leader.Value == replicas[0]);
+    }
+
+    [Fact]
+    public void A_restarted_follower_is_not_blamed_for_its_absence()
+    {
+        var follower = new NodeId(Start()[1]);
+        _bench.Crash(follower, CrashKind.Process);
+
+        _bench.World.Restart(follower);
+        _bench.Until(() => _bench.IsReady);
+
+        _bench.Until(() => State.Isr.Count == 3, 1_000);
+    }
+
+    /// <summary>Only the leader has the last record, so a new leader would lose it.</summary>
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void A_cut_off_leader_keeps_its_records_of_acks_1(bool isFrozen, bool isController)
+    {
+        var sick = new NodeId(Start(isController)[0]);
+        var others = _bench.Ids.Where(id => id != sick).ToList();
+        Assert.Equal(ErrorCode.None, WriteAlone(sick));
+        _bench.World.RunForMs(500);
+        others.ForEach(id => _bench.Separate(sick, id));
+        Assert.Equal(ErrorCode.None, WriteAlone(sick));
+
+        _bench.World.Node(sick).Pause(_bench.World.Now.PlusMs(isFrozen ? 6_000 : 1));
+        _bench.World.RunForMs(6_000);
+        _bench.World.Network.HealAll();
+
+        _bench.Until(() => others.TrueForAll(id => HighWatermarkOf(id) == 5), 20_000);
+    }
+
+    [Fact]
+    public void A_hung_leader_hands_over_once_its_records_of_acks_1_are_copied()
+    {
+        var sick = new NodeId(Start()[0]);
+        SlowDown(sick, 60_000);
+        Assert.Equal(ErrorCode.None, WriteAlone(sick));
+
+        _bench.Until(() => State.Leader != sick, 2_800);
+
+        _bench.Until(() => HighWatermarkOf(State.Leader) == 4);
+    }
+
+    private long HighWatermarkOf(NodeId node) =>
+        _bench.Node(node).Partitions.Find(Orders.Topic, 0)!.HighWatermark.Value;
+
+    private ErrorCode WriteAlone(NodeId leader)
+    {
+        var builder = new RecordBatchBuilder(_bench.Cluster.Shard.Buffers);
+        builder.Begin(RecordBatchOptions.Default);
+        builder.Append(_bench.Cluster.Shard.WallMs, default, new byte[10]);
+        var records = RecordData.Copied(builder.Build().Memory.ToArray());
+        var request = new ProduceRequest
+        {
+            Acks = 1,
+            TopicData = [new() { Name = Orders.Topic, PartitionData = [new() { Records = records }] }],
+        };
+        return _bench.Ask<ProduceResponse>(leader, ClusterBench.BrokerPort, request, 12)!
+            .Responses[0].PartitionResponses[0].ErrorCode;
     }
 
     private int[] Start(bool isControllerFirst = false, string setting = "min.insync.replicas=2")

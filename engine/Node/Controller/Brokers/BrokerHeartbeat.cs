@@ -46,6 +46,8 @@ internal static class BrokerHeartbeat
             DamagedLogs =
                 request.DamagedLogs.Select(static it => (it.TopicId, it.PartitionIndex)).ToHashSet(),
             RefusesLeadership = request.RefusesLeadership,
+            EarlyAckTopics = request.EarlyAckTopics,
+            HasStoppedEarlyAcks = request.HasStoppedEarlyAcks,
         };
         // A new controller counts the broker of its own process as heard before any heartbeat.
         var isNews = !sessions.HasHeard(id)

@@ -47,6 +47,11 @@ internal sealed record BrokerSession(Instant LastContact, Offset AppliedOffset, 
 
     internal bool RefusesLeadership { get; init; }
 
+    /// <summary>The topics in which a leader may be the only replica with an acknowledged record.</summary>
+    internal IReadOnlyList<Uuid> EarlyAckTopics { get; init; } = [];
+
+    internal bool HasStoppedEarlyAcks { get; init; }
+
     /// <summary>True if the heartbeats show that the broker cannot describe its logs.</summary>
     internal bool OmitsLogs { get; init; }
 }

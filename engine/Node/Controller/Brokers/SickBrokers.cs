@@ -70,7 +70,7 @@ internal sealed class SickBrokers(long heartbeatMs, bool judgesSilentLeaders)
         if (Current is { } known)
         {
             var isHeard = reports.Exists(it => it.BrokerId == known.Broker);
-            var isSick = !isHeard || CauseOf(known.Broker, reports, Slowness.Slow) is not null;
+            var isSick = !isHeard || CauseOf(known.Broker, known.Epoch, reports, Slowness.Slow) is not null;
             _earlier[known.Broker] = known = isSick ? known with { SickAt = now } : known;
             var isGone = active.GetValueOrDefault(known.Broker)?.Epoch != known.Epoch;
             Current = isGone || now.MsSince(known.SickAt) >= known.WaitMs ? null : known;
@@ -82,7 +82,8 @@ internal sealed class SickBrokers(long heartbeatMs, bool judgesSilentLeaders)
         _alarmed.IntersectWith(reports.Select(static it => it.BrokerId));
         foreach (var id in reports.SelectMany(SuspectsOf).Distinct().Where(active.ContainsKey))
         {
-            if (CauseOf(id, reports, Slowness.Slow) is { } cause && AreOthersWell(id, image, reports))
+            if (CauseOf(id, active[id].Epoch, reports, Slowness.Slow) is { } cause
+                && AreOthersWell(id, image, reports))
             {
                 Current = new(id, active[id].Epoch, cause, now, NextWaitMs(id, now));
                 return;
@@ -106,10 +107,11 @@ internal sealed class SickBrokers(long heartbeatMs, bool judgesSilentLeaders)
         var witnesses = reports.FindAll(it => it.BrokerId != suspect);
         var others = image.Brokers.Where(it => it.IsActive && it.Id.Value != suspect).ToList();
         return 2 * others.Count(
-            it => CauseOf(it.Id.Value, witnesses, Slowness.Slight) is not null) < others.Count;
+            it => CauseOf(it.Id.Value, it.Epoch, witnesses, Slowness.Slight) is not null) < others.Count;
     }
 
-    private SicknessCause? CauseOf(int broker, List<BrokerHeartbeatRequest> reports, Slowness least)
+    private SicknessCause? CauseOf(
+        int broker, long epoch, List<BrokerHeartbeatRequest> reports, Slowness least)
     {
         var own = reports.Find(it => it.BrokerId == broker);
         if (own?.DiskSlowness >= (sbyte)least || own?.ProcessSlowness >= (sbyte)least)
@@ -117,8 +119,8 @@ internal sealed class SickBrokers(long heartbeatMs, bool judgesSilentLeaders)
             return own.DiskSlowness >= (sbyte)least ? SicknessCause.Disk : SicknessCause.Process;
         }
         var views = reports.Where(it => it.BrokerId != Current?.Broker)
-            .Select(it => it.Peers.Find(peer => peer.BrokerId == broker)).OfType<BrokerHeartbeatRequestPeer>()
-            .ToList();
+            .Select(it => it.Peers.Find(peer => peer.BrokerId == broker && peer.BrokerEpoch == epoch))
+            .OfType<BrokerHeartbeatRequestPeer>().ToList();
         var asLeader = views.FindAll(it => judgesSilentLeaders && it.AsLeader >= (sbyte)least);
         var count = views.Count(it => it.AsFollower >= (sbyte)least || asLeader.Contains(it));
         return 2 * count <= views.Count ? null

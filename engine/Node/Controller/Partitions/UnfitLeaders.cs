@@ -15,7 +15,8 @@ internal static class UnfitLeaders
     public static void Relieve(MetadataDraft draft, NodeId broker) => HandOver(
         draft,
         broker,
-        (topic, partition) => Problem(draft, topic, partition, broker.Value) is not null,
+        (topic, partition) => Problem(draft, topic, partition, broker.Value) is not null
+            && !MayLoseRecords(draft, topic, partition),
         ReplicaRoom.Scarce);
 
     /// <summary>Gives each chosen partition that the broker leads to the first fit replica in sync.</summary>
@@ -41,6 +42,24 @@ internal static class UnfitLeaders
         : draft.Sessions.Of(broker).RefusesLeadership ? Cordoned
         : draft.Sessions.Of(broker).DamagedLogs.Contains((topic, partition.Index)) ? "has damaged records"
         : null;
+
+    /// <summary>
+    /// Whether only the leader may have records that it has acknowledged with acks=1. Its followers answer
+    /// that too, because a new controller has no word from a frozen leader. Damage does not keep them from
+    /// copying the newest records.
+    /// </summary>
+    private static bool MayLoseRecords(MetadataDraft draft, Uuid topic, PartitionImage partition)
+    {
+        var leader = SessionOf(partition.Leader.Value);
+        if (leader.HasStoppedEarlyAcks)
+        {
+            return leader.EarlyAckTopics.Contains(topic);
+        }
+        return (leader.RefusesLeadership || draft.Sessions.Sick.Current?.Broker == partition.Leader.Value)
+            && partition.Isr.Any(id => SessionOf(id).EarlyAckTopics.Contains(topic));
+
+        BrokerSession SessionOf(int id) => draft.Sessions.Of(draft.Image.Broker(new NodeId(id))!);
+    }
 
     /// <summary>A new controller knows the state of a broker only after its first heartbeat.</summary>
     private static bool CanTakeOver(

@@ -43,7 +43,7 @@ internal sealed class CallHandler(Replica replica, Roles roles)
 
     private void OnVote(VoteCall call, long token)
     {
-        var isUpToDate = VoteRules.IsUpToDate(call.LogEnd, replica.Log.Last);
+        var isUpToDate = VoteRules.IsUpToDate(call.LogEnd, replica.Log.Last) && !replica.State.HasLostLog;
         var mayVote = !replica.IsNewcomer || VoteRules.IsNamed(call.To) || replica.Trusted == call.From.Node;
         bool isGranted;
         if (call.IsPreVote)

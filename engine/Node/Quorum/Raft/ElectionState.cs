@@ -20,6 +20,12 @@ internal sealed record ElectionState(LeaderEpoch Epoch, NodeId Leader, ReplicaKe
     /// </summary>
     public bool IsNewcomer { get; init; }
 
+    /// <summary>
+    /// True if the replica has set its damaged log aside, and has not caught up since. It neither votes nor
+    /// stands for election, because it lacks records that it has acknowledged.
+    /// </summary>
+    public bool HasLostLog { get; init; }
+
     public ElectionState InEpoch(LeaderEpoch newer)
     {
         Invariant.Assert(newer > Epoch);
@@ -33,8 +39,8 @@ internal sealed record ElectionState(LeaderEpoch Epoch, NodeId Leader, ReplicaKe
         return this with { VotedFor = candidate };
     }
 
-    /// <summary>Clears <see cref="IsNewcomer"/> once the replica has all committed records.</summary>
-    public ElectionState WithNothingLost() => this with { IsNewcomer = false };
+    /// <summary>Called once the replica has all committed records.</summary>
+    public ElectionState WithNothingLost() => this with { IsNewcomer = false, HasLostLog = false };
 
     public ElectionState LedBy(NodeId leader)
     {

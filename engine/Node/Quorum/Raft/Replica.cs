@@ -44,7 +44,7 @@ internal sealed class Replica(
     /// because the others may need its log (Raft 4.2.2). It may not during a snapshot installation, because
     /// its vote requests would describe the old log.
     /// </summary>
-    public bool CanCampaign => Voters.MayHave(Key) && !Log.IsReplaced;
+    public bool CanCampaign => Voters.MayHave(Key) && !Log.IsReplaced && !State.HasLostLog;
 
     /// <summary>
     /// True if the replica started on an empty disk and has not caught up. Always false in a dynamic quorum,

@@ -14,10 +14,13 @@ namespace Testbed.Node.Quorum;
 internal sealed record MetadataSnapshot(
     SnapshotId Id, IReadOnlyList<IMetadataRecord> Records, VoterSet? Voters)
 {
+    /// <summary>Whether the bytes are valid batches from a snapshot's header to its footer.</summary>
+    public static bool IsWhole(byte[] bytes) => BatchesOf(bytes) is not null;
+
     /// <summary>Parses a snapshot; returns null if it is incomplete or corrupt.</summary>
     public static MetadataSnapshot? TryRead(SnapshotId id, byte[] bytes)
     {
-        if (BatchBytes.TryRead(bytes) is not { Count: >= 2 } batches || !BatchBytes.IsSnapshot(batches))
+        if (BatchesOf(bytes) is not { } batches)
         {
             return null;
         }
@@ -48,4 +51,8 @@ internal sealed record MetadataSnapshot(
         batches.ForEach(bytes.AddRange);
         return [.. bytes];
     }
+
+    private static IReadOnlyList<LogBatch>? BatchesOf(byte[] bytes) =>
+        BatchBytes.TryRead(bytes) is { Count: >= 2 } batches
+            && BatchBytes.IsSnapshot(batches) ? batches : null;
 }

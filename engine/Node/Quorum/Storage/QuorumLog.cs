@@ -12,18 +12,22 @@ internal sealed class QuorumLog
 {
     public const string Topic = "__cluster_metadata";
     public const string Directory = Topic + "-0";
-    private const string StatePath = Directory + "/" + QuorumStateText.FileName;
+    public const string StatePath = Directory + "/" + QuorumStateText.FileName;
 
     // The highest epoch that recovery accepts. It leaves one more epoch for the next leader.
     private static readonly LeaderEpoch NewestEpoch = new(int.MaxValue - 1);
 
     private readonly PartitionLog _log;
     private readonly int _readBytes;
+    private bool _hasLostLog;
 
     private QuorumLog(PartitionLog log, int readBytes) => (_log, _readBytes) = (log, readBytes);
 
     /// <summary>Why the log cannot be used; null when it can.</summary>
     public string? Problem => _log.OfflineReason;
+
+    /// <inheritdoc cref="PartitionLog.IsDamaged"/>
+    public bool IsDamaged => _log.IsDamaged;
 
     public Offset Start => _log.StartOffset;
 
@@ -60,6 +64,7 @@ internal sealed class QuorumLog
     {
         var (status, text) = await AtomicText.Read(_log.Disk, StatePath);
         var state = text is null ? null : QuorumStateText.TryParse(text);
+        _hasLostLog = state is { HasLostLog: true };
 
         // A killed process may have renamed the file without a sync, and a power cut would undo its vote.
         // Recovery has synced the directory only if it has a segment.
@@ -71,8 +76,16 @@ internal sealed class QuorumLog
     }
 
     /// <summary>Saves the election state durably. Returns false on a disk error.</summary>
-    public async EngineTask<bool> SaveState(ElectionState state) =>
-        Check(await AtomicText.Write(_log.Disk, StatePath, QuorumStateText.Format(state)));
+    public async EngineTask<bool> SaveState(ElectionState state)
+    {
+        var isSaved = Check(await AtomicText.Write(_log.Disk, StatePath, QuorumStateText.Format(state)));
+        if (isSaved && _hasLostLog && !state.HasLostLog)
+        {
+            _hasLostLog = false;
+            await DamagedQuorumLog.Delete(_log.Disk);
+        }
+        return isSaved;
+    }
 
     /// <summary>
     /// Returns whether an I/O operation succeeded. A failure takes the log directory offline and is never
@@ -134,19 +147,10 @@ internal sealed class QuorumLog
     /// Reads the batches between <paramref name="from"/> and <paramref name="bound"/>. It may stop after the
     /// first batch. Returns null if the read fails.
     /// </summary>
-    public async EngineTask<IReadOnlyList<LogBatch>?> Read(Offset from, Offset bound)
-    {
-        var slice = await _log.Read(from, bound, _readBytes, atLeastOne: true);
-        var bytes = new byte[slice.SizeBytes];
-        var isRead = slice.Status == IoStatus.Ok;
-        if (bytes.Length > 0)
-        {
-            var read = await _log.Disk.Read(slice.Range.File, slice.Range.Offset, bytes);
-            isRead = read.IsOk && read.Count == bytes.Length;
-        }
-        slice.Release();
-        return isRead ? BatchBytes.TryRead(bytes) : null;
-    }
+    public async EngineTask<IReadOnlyList<LogBatch>?> Read(Offset from, Offset bound) =>
+        await _log.ReadCopy(from, bound, _readBytes) is { } bytes ? BatchBytes.TryRead(bytes) : null;
+
+    public EngineTask Close() => _log.Close();
 
     /// <summary>Flushes the log and its indexes before a shutdown.</summary>
     public EngineTask<bool> Flush() => _log.Flush();

@@ -20,6 +20,7 @@ internal static class QuorumStateText
         $"{{\"leaderId\":{state.Leader},\"leaderEpoch\":{state.Epoch},\"votedId\":{state.VotedFor.Node},"
         + $"\"votedDirectoryId\":\"{state.VotedFor.Directory}\","
         + (state.IsNewcomer ? "\"isNewcomer\":1," : "")
+        + (state.HasLostLog ? "\"hasLostLog\":1," : "")
         + "\"data_version\":1}";
 
     /// <summary>
@@ -48,6 +49,7 @@ internal static class QuorumStateText
             new LeaderEpoch(epoch), new NodeId(leader), new ReplicaKey(new NodeId(voted), directory))
         {
             IsNewcomer = fields.TryGetProperty("isNewcomer", out _),
+            HasLostLog = fields.TryGetProperty("hasLostLog", out _),
         };
     }
 

@@ -62,6 +62,9 @@ internal sealed class SnapshotKeeper(IShard shard, QuorumLog log, SnapshotStore 
         return snapshot;
     }
 
+    public async EngineTask<bool> IsDamaged(SnapshotId id) =>
+        await store.Read(id, 0, int.MaxValue) is { } whole && !MetadataSnapshot.IsWhole(whole.Bytes);
+
     /// <summary>Builds a FetchSnapshot response with the next chunk or an error.</summary>
     public async EngineTask<QuorumResponse> Read(FetchSnapshotCall call, QuorumResponse plain)
     {

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using Testbed.Log;
 using Testbed.Node.Metadata;
 using Testbed.Node.Placement;
+using Testbed.Node.Repairs;
 using Testbed.Node.Serving;
 
 namespace Testbed.Node.Requests;
@@ -12,6 +13,8 @@ internal sealed record AdminContext(
 {
     /// <summary>The log directories of this broker, in the order of log.dirs.</summary>
     public required IReadOnlyList<LogDirectory> Directories { get; init; }
+
+    public required ScrubJobs Scrubs { get; init; }
 
     public AutoCreation AutoCreation => field ??= new AutoCreation(this);
 }

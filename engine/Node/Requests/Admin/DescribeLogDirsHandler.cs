@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Replication;
@@ -50,12 +51,22 @@ internal sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandle
             response.Troubles.Add(
                 new() { Kind = it.Kind, Subject = it.Subject, Words = it.Words, Fix = it.Fix });
         }
+        if (!request.Scrub.Id.IsZero)
+        {
+            var isAllowed = exchange.Access.Has(AclOperation.Alter, AclResource.Cluster);
+            var progress = isAllowed ? admin.Scrubs.Poll(request.Scrub) : null;
+            response.Scrub = progress ?? response.Scrub;
+            response.ErrorCode = !isAllowed ? ErrorCode.ClusterAuthorizationFailed
+                : progress is null ? ErrorCode.ThrottlingQuotaExceeded
+                : ErrorCode.None;
+        }
         exchange.Respond(response);
     }
 
     private IEnumerable<NodeTrouble> Troubles() => admin.Node.Troubles
         .Where(static it => it.FailsHealth)
         .Concat(admin.Partitions.Troubles)
+        .Concat(admin.Scrubs.Disputes.Troubles)
         .Concat(NodeTrouble.OfFullFollowers(admin.Node.Partitions.All));
 
     private List<DescribeLogDirsResponseTopic> TopicsOf(

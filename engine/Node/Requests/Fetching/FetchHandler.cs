@@ -38,12 +38,17 @@ internal sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink
             exchange.Respond(ErrorResponses.ToSession(request, exchange.Version, ErrorCode.InvalidRequest));
             return;
         }
+        if (DigestFetch.IsOne(request, exchange.Access))
+        {
+            _ = DigestFetch.Respond(_node, exchange, request);
+            return;
+        }
         var viewer = FetchViewer.Of(_node, request, exchange.Access);
         exchange.Connection.Memory.IsOfFollower |= viewer.Replica >= 0;
-        if (viewer.RegisteredBrokerEpoch is not null)
+        if (viewer.RegisteredBrokerEpoch is { } brokerEpoch)
         {
             _node.Self.Silence.OnFetch(viewer.Replica);
-            _node.Self.Delays.OnFetch(viewer.Replica);
+            _node.Self.Delays.OnFetch(viewer.Replica, brokerEpoch);
         }
         var context = _sessions.Begin(request, exchange.Version, _node.Shard.Now, viewer);
         if (context.Error != ErrorCode.None)
@@ -331,8 +336,7 @@ internal sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink
 
         private void NoteFollower()
         {
-            if (FetchViewer.ReplicaOf(_request) is >= 0 and var replica
-                && _node.Image.Broker(new(replica)) is not null)
+            if (FetchViewer.ReplicaOf(_request) is >= 0 and var replica)
             {
                 _node.Self.Delays.OnResponded(replica, _bytes);
             }

@@ -194,6 +194,7 @@ internal sealed class FetchPart(FetchKey key, FetchSpec spec)
         CompactedByAll = CompactedByAll,
         MayLackEpochStart = MayLackEpochStart,
         WriteAgeMs = WriteAgeMs,
+        HasEarlyAcks = CompactedByAll >= 0 && Spec.FetchOffset < Partition?.Leading?.EarlyAckEnd.Value,
         PreferredReadReplica = PreferredReplica,
         DivergingEpoch = Diverging ?? new FetchResponseEpochEndOffset(),
         Records = Records,

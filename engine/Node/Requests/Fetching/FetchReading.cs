@@ -303,7 +303,7 @@ internal sealed class FetchReading(
 
     private bool MayLackCommitted(Partition partition) =>
         IsReplica && partition.Leading!.IsUnproven(_replica)
-        && node.Image.Topic(partition.TopicId)?.Partitions[partition.Name.Partition] is { } image
+        && node.ImageOf(partition) is { } image
         && !image.Isr.Contains(_replica) && !image.Elr.Contains(_replica);
 
     /// <summary>Sets the partition's offsets and preferred read replica for the response.</summary>

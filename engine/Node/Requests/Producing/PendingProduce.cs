@@ -32,6 +32,7 @@ internal sealed class PendingProduce(
     // The response entry of each accepted batch, or null once its append has a result. OnWritten and
     // OnCommitted get the index as their tag.
     private readonly List<ProduceResponsePartitionProduceResponse?> _waiting = [];
+    private HashSet<int>? _withheld;      // the tags that await their commit despite acks=1
     private int _missing;                 // the number of appends without a result
     private int _unwritten;
     private int _recordErrorsLeft = Limits.RecordErrorsPerResponse;
@@ -101,7 +102,7 @@ internal sealed class PendingProduce(
         {
             exchange.Scheduler.RemoveFromBacklog(exchange.RequestBytes);
         }
-        if (acks != -1)
+        if (acks != -1 && _withheld?.Contains(tag) != true)
         {
             Finish(tag, error);
         }
@@ -148,8 +149,13 @@ internal sealed class PendingProduce(
         }
         _unwritten++;
         _missing++;
+        var isWithheld = acks == 1 && !node.Self.EarlyAcks.TryBegin(partition, end);
+        if (isWithheld)
+        {
+            (_withheld ??= []).Add(tag);
+        }
         partition.Waits.For(end, isCommitted: false, this, tag);
-        if (acks == -1)
+        if (acks == -1 || isWithheld)
         {
             partition.Waits.For(end, isCommitted: true, this, tag);
         }

@@ -33,6 +33,7 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
     public const string RestartBlocked = "restart-blocked";
     public const string PossibleLoss = "possible-loss";
     public const string SchemaSkipped = "schema-skipped";
+    public const string ReplicasDiffer = "replicas-differ";
     public const string DiskSlow = "disk-slow";
     public const string BrokerDemoted = "broker-demoted";
     public const string WithoutEffect = "without-effect";

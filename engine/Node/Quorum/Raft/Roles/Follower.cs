@@ -57,7 +57,7 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
             return;
         }
         replica.Commit(Offset.Min(_committed, replica.Log.FlushedEnd));
-        if (replica.State.IsNewcomer && HasCaughtUp)
+        if ((replica.State.IsNewcomer || replica.State.HasLostLog) && HasCaughtUp)
         {
             replica.Remember(replica.State.WithNothingLost());
         }

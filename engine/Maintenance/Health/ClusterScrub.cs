@@ -1,0 +1,91 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Maintenance.Queries;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Maintenance.Health;
+
+/// <summary>Lets brokers check and compare their replicas now, and waits a while for the repairs.</summary>
+/// <param name="topic">Null for all topics.</param>
+/// <param name="broker">Null for all brokers.</param>
+/// <param name="bytesPerSecond">The highest rate of each broker; 0 for no limit.</param>
+internal sealed class ClusterScrub(string? topic, int? broker, long bytesPerSecond)
+{
+    private const long PollMs = 200;
+    private const long RepairWaitMs = 30_000;
+    private const int FailuresMax = 3;
+
+    private DescribeLogDirsResponseScrub[] _progress = [];
+
+    /// <summary>Another thread may read this and the two sizes during the run.</summary>
+    public int ReplicaCount => _progress.Sum(static it => it.ReplicaCount);
+
+    public long TotalBytes => _progress.Sum(static it => it.TotalBytes);
+
+    public long CheckedBytes => _progress.Sum(static it => it.CheckedBytes);
+
+    public bool AwaitsRepairs => _progress is [_, ..] all && all.All(static it => it.IsDone);
+
+    public async EngineTask<List<ScrubReport>> Run(ClusterQueries queries)
+    {
+        var brokers = await Brokers(queries);
+        var scrub = new DescribeLogDirsRequestScrub
+        {
+            Id = queries.Shard.Random("scrub").NextUuid(), Topic = topic, BytesPerSecond = bytesPerSecond,
+        };
+        _progress = [.. brokers.Select(static _ => new DescribeLogDirsResponseScrub())];
+        var reports = await ClusterQueries.AskEach(
+            brokers, id => Follow(queries, scrub, id, brokers.IndexOf(id)));
+        return [.. reports.SelectMany(static it => it)];
+    }
+
+    private async EngineTask<List<int>> Brokers(ClusterQueries queries)
+    {
+        var topics = (await queries.Topics()).Where(it => it.Name == (topic ?? it.Name)).ToList();
+        var brokers = topics.SelectMany(static it => it.Partitions).SelectMany(static it => it.Replicas)
+            .Where(id => id == (broker ?? id)).Distinct().Order().ToList();
+        if (topics is [] && topic is not null)
+        {
+            throw new MaintenanceException(
+                StopCause.Unknown, $"there is no topic {topic}; `testbed topics --list` shows the topics");
+        }
+        return brokers is [] && broker is not null
+            ? throw new MaintenanceException(
+                StopCause.Unknown,
+                $"broker {broker} has no replica{(topic is null ? "" : $" of {topic}")}; "
+                    + "`testbed topics --describe` shows the replicas")
+            : brokers;
+    }
+
+    private async EngineTask<List<ScrubReport>> Follow(
+        ClusterQueries queries, DescribeLogDirsRequestScrub scrub, int id, int index)
+    {
+        var (failures, deadline) = (0, Instant.Never);
+        while (true)
+        {
+            var result = await queries.Admin.LogDirectories.Scrub(new(id), scrub, ClusterQueries.TimeoutMs);
+            failures = result.IsOk ? 0 : failures + 1;
+            if (result.Value is { Id.IsZero: true } || failures == FailuresMax)
+            {
+                var why = result.IsOk ? "it runs Kafka or an earlier release" : queries.WordsOf(result);
+                _progress[index].IsDone = true;
+                return [new(id, null, $"it is not checked: {why}", IsRepaired: false)];
+            }
+            var now = _progress[index] = result.Value ?? _progress[index];
+            deadline =
+                now.IsDone ? Instant.Min(deadline, queries.Shard.Now.PlusMs(RepairWaitMs)) : Instant.Never;
+            if (now.IsDone
+                && (queries.Shard.Now >= deadline || !now.Findings.Exists(static it => it.MayBeRepaired)))
+            {
+                return now.Findings.ConvertAll(
+                    it => new ScrubReport(id, new(it.Topic, it.PartitionIndex), it.Words, it.IsRepaired));
+            }
+            await queries.Shard.Delay(PollMs);
+        }
+    }
+}
+
+/// <summary>A finding of a scrub. It has no partition if it concerns the whole broker.</summary>
+internal sealed record ScrubReport(int Broker, TopicPartition? Partition, string Words, bool IsRepaired);

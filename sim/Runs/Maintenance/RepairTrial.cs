@@ -1,0 +1,189 @@
+using System;
+using System.Buffers.Binary;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Maintenance.Health;
+using Testbed.Maintenance.Queries;
+using Testbed.Node.Controller;
+using Testbed.Node.Replication;
+using Testbed.Sim.Clusters;
+using Testbed.Sim.Formats;
+using Testbed.Sim.Oracles;
+using Testbed.Sim.Workloads;
+
+namespace Testbed.Sim.Runs;
+
+/// <summary>
+/// Checks promise V12 in a recovered cluster. One batch is damaged on all replicas but one, or is changed on
+/// one replica so that its checksum still fits. `testbed scrub` must then find that, and have it repaired.
+/// </summary>
+internal sealed class RepairTrial(Cluster cluster, ClientContext client, Instant until)
+{
+    public const string PromiseId = "V12";
+    private const long LimitMs = 90_000;
+    private const int CrcPosition = 17;
+    private const int TimestampEnd = 35;
+
+    private readonly Prng _random = cluster.World.Stream("repair-trial", 0);
+
+    private World World => cluster.World;
+
+    /// <summary>Returns false if the damage stays, because the partition has no other replica.</summary>
+    public bool Run(int node)
+    {
+        var replicas = (cluster.Machine(node).Running?.Partitions.All ?? []).Where(IsQuiet).ToList();
+        if (_random.Shuffled(replicas)
+            .FirstOrDefault(it => Batches(node, it.Name) is [_, ..]) is not { } replica)
+        {
+            return true;
+        }
+        var (name, batch) = (replica.Name, _random.Shuffled(Batches(node, replica.Name))[0]);
+        var others = _random.Shuffled(ImageOf(replica)!.Replicas.Where(id => id != node)).ToList();
+        var isForged = others.Count > 1 && replica.Settings.MinInSyncReplicas <= others.Count
+            && batch.Header is { HasAppendTime: false, RecordsCount: > 0 }
+            && !replica.Log.Settings.IsCompacted
+            && _random.Chance(1, 3);
+        var place = _random.Below(batch.Header.SizeBytes);
+        Spoil(batch, isForged ? Forged(batch) : Flipped(batch, place));
+        foreach (var other in isForged || replica.Log.Settings.IsCompacted ? [] : others.Skip(1))
+        {
+            foreach (var twin in Batches(other, name).Where(it => it.Header == batch.Header))
+            {
+                Spoil(twin, Flipped(twin, _random.Between(BatchHeader.CrcStart, twin.Header.SizeBytes - 1)));
+            }
+        }
+        var reports = Scrub(name.Topic, node).Concat(Scrub(name.Topic, broker: null)).ToList();
+        if (until == Instant.Never)
+        {
+            Judge(replica, batch, reports, isAlone: others is []);
+        }
+        return others is not [] || !IsLive(batch, name);
+    }
+
+    private static byte[] BytesOf(StoredPlace batch)
+    {
+        var bytes = new byte[batch.Header.SizeBytes];
+        batch.File.Read(batch.Position, bytes);
+        return bytes;
+    }
+
+    private static byte[] Forged(StoredPlace batch)
+    {
+        var bytes = BytesOf(batch);
+        bytes[TimestampEnd - 1] ^= 1;
+        BinaryPrimitives.WriteUInt32BigEndian(
+            bytes.AsSpan(CrcPosition), Crc32C.Of(bytes.AsSpan(BatchHeader.CrcStart)));
+        return bytes;
+    }
+
+    /// <summary>
+    /// Spares the offset and the epoch, in which only neighbours or other replicas show damage.
+    /// </summary>
+    private byte[] Flipped(StoredPlace batch, long place)
+    {
+        var bytes = BytesOf(batch);
+        bytes[long.Max(place, CrcPosition)] ^= (byte)(1 << _random.Below(8));
+        return bytes;
+    }
+
+    private void Spoil(StoredPlace batch, byte[] spoiled)
+    {
+        var bytes = BytesOf(batch);
+        for (var bit = 0; bit < 8 * bytes.Length; bit++)
+        {
+            if (((bytes[bit / 8] ^ spoiled[bit / 8]) >> (bit % 8) & 1) != 0)
+            {
+                batch.File.Flip(batch.Position + (bit / 8), bit % 8);
+            }
+        }
+        batch.Disk.IsTampered = true;
+        World.Damage.Add(batch.Disk, World.Now, DamageKind.OneBit, batch.Path);
+    }
+
+    private void Judge(Partition replica, StoredPlace batch, List<ScrubReport> reports, bool isAlone)
+    {
+        World.Promises.Count(PromiseId);
+        var (name, node) = (replica.Name, batch.Disk.Node);
+        var holders = ImageOf(replica)?.Replicas ?? [];
+        var sum = new StoredSum();
+        var isWrong = holders.Any(id => Batches(id, name) is var stored
+            && (stored.Exists(it => sum.Of(it.File, it.Position, it.Header) != it.Header.Crc)
+                || (!replica.Log.Settings.IsCompacted && LogOf(id, name)?.StartOffset <= batch.Header.Base
+                    && !stored.Exists(it => it.Header == batch.Header))));
+        var problem = isAlone
+            ? IsLive(batch, name) && !reports.Exists(it => it.Partition == name && !it.IsRepaired)
+                ? "a scrub does not report it"
+                : null
+            : isWrong ? "it is not repaired"
+            : null;
+        if (problem is not null)
+        {
+            var told = string.Join("; ", reports.Select(static it => it.Words));
+            World.Fail(new(
+                PromiseId, $"offset {batch.Header.Base} of {name} is damaged, and {problem} ({told})"), node);
+        }
+        World.Trace.Mark(node, isAlone ? "damage-reported" : "damage-repaired");
+    }
+
+    private bool IsLive(StoredPlace batch, TopicPartition name) =>
+        batch.Disk.Tree.Find(batch.Path) == batch.File
+        && LogOf(batch.Disk.Node.Value, name)?.StartOffset <= batch.Header.Base;
+
+    private PartitionLog? LogOf(int node, TopicPartition name) =>
+        cluster.Machine(node).Running?.Partitions.Find(name.Topic, name.Partition)?.Log;
+
+    private List<ScrubReport> Scrub(string topic, int? broker)
+    {
+        List<ScrubReport>? reports = null;
+        client.Shard.Post(new ClosureWork(() => _ = Run()), 0);
+        var deadline = Instant.Min(World.Now.PlusMs(LimitMs), until);
+        if (!World.RunWhile(() => reports is null, deadline) && deadline < until)
+        {
+            World.Fail(new(PromiseId, $"a scrub of {topic} does not end"), client.Node);
+        }
+        return reports ?? [];
+
+        async EngineTask Run() =>
+            reports = await new ClusterScrub(topic, broker, 0).Run(new ClusterQueries(client.Cluster));
+    }
+
+    private PartitionImage? ImageOf(Partition replica) =>
+        cluster.NewestMetadata.Topic(replica.TopicId)?.Partitions[replica.Name.Partition];
+
+    /// <summary>
+    /// A compacted replica may need a new copy, for which the ISR must be able to spare it.
+    /// </summary>
+    private bool IsQuiet(Partition replica) => replica.Log.IsUsable
+        && ImageOf(replica) is { Loss: null } image && image.Isr.Count == image.Replicas.Count
+        && (!replica.Log.Settings.IsCompacted || image.Isr.Count == 1
+            || image.Isr.Count > replica.Settings.MinInSyncReplicas);
+
+    /// <summary>Returns the committed batches that the broker still serves.</summary>
+    private List<StoredPlace> Batches(int node, TopicPartition name)
+    {
+        var machine = cluster.Machine(node);
+        if (machine.Running?.Partitions.Find(name.Topic, name.Partition) is not { Log: var log } replica)
+        {
+            return [];
+        }
+        var (disk, batches) =
+            (machine.Node.Disks.First(it => it.Name == log.Disk.Name), new List<StoredPlace>());
+        foreach (var path in log.Store.Segments.Select(
+            it => log.Store.PathOf(LogFileNames.Segment(it.BaseOffset))))
+        {
+            var file = disk.Tree.Find(path) as FileNode;
+            for (var at = 0L; file is not null
+                && BatchHeader.At(file, at) is { } header; at += header.SizeBytes)
+            {
+                batches.Add(new(disk, path, file, at, header));
+            }
+        }
+        return batches.FindAll(
+            it => it.Header.Base >= log.StartOffset && it.Header.End <= replica.HighWatermark);
+    }
+
+    private sealed record StoredPlace(
+        SimDisk Disk, string Path, FileNode File, long Position, BatchHeader Header);
+}
