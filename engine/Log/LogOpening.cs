@@ -39,4 +39,6 @@ internal sealed record LogOpening
 
     /// <summary>The highest leader epoch that a valid batch can have.</summary>
     public LeaderEpoch NewestEpoch { get; init; } = new(int.MaxValue);
+
+    internal KeptStart? KeptStart { get; init; }
 }

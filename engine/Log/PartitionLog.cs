@@ -93,6 +93,12 @@ internal sealed class PartitionLog
     /// <summary>Whether the log ended below its recovery point when it was opened.</summary>
     public bool LacksRecords { get; }
 
+    /// <summary>Whether the first segments were gone when the log was opened.</summary>
+    internal bool LacksStart { get; set; }
+
+    /// <summary>Null for the metadata log, and once the replica is removed.</summary>
+    internal KeptStart? KeptStart { get; set; }
+
     public LeaderEpochs Epochs { get; }
 
     public ProducerStates Producers { get; private set; }

@@ -53,6 +53,14 @@ internal sealed class LogRetention(IShard shard, PartitionLog log)
             return 0;
         }
         log.AdvanceStart(verdict.NewStart);
+        if (log.KeptStart is { } kept && verdict.DeletableCount > 0)
+        {
+            kept.Allow(_store.Segments[verdict.DeletableCount].BaseOffset);
+            if (await log.LogDir.Syncs.NextRound() != IoStatus.Ok || !log.IsUsable)
+            {
+                return 0;
+            }
+        }
         return await DeleteOldest(verdict.DeletableCount);
     }
 

@@ -268,6 +268,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
 
     private async EngineTask<IoStatus> Empty(Offset start, ProducerStates producers)
     {
+        log.KeptStart?.Allow(new Offset(long.MaxValue));
         var status = await LowerRecoveryPoint(Offset.Zero);
         if (status == IoStatus.Ok)
         {
@@ -294,6 +295,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         if (status == IoStatus.Ok)
         {
             log.OnTruncated(start, start, producers, -1);
+            LogOpener.AcceptStart(log);
         }
         return status;
     }

@@ -33,18 +33,15 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
             var before = segment.Checked;
             var status = segment.IsLoaded ? IoStatus.Ok : await loader.Load(segment);
             var found = status == IoStatus.Ok ? await ReadIn(segment, request) : Finding.Failed(status);
-            var inSlice =
-                found.Kind == FindingKind.Bytes ? await _check.Run(segment, found.Start, found.End, from)
-                    : null;
-            var damage = found.Kind == FindingKind.Damaged
-                ? $"no valid record batch at position {found.Start} of {_check.Describe(segment)}"
-                : inSlice?.Words;
+            var hasBytes = found.Kind == FindingKind.Bytes;
+            var inSlice = hasBytes ? await _check.Run(segment, found.Start, found.End, from) : null;
+            var damage = inSlice?.Words ?? DamageOf(segment, found, from);
             if (inSlice?.Start.Position > found.Start && segment.Checked == before)
             {
                 shard.Trace.Mark("sound-part-served");
                 (found, damage) = (found with { End = inSlice.Start.Position, IsLimited = true }, null);
             }
-            if (found.Kind == FindingKind.Bytes && damage is null)
+            if (hasBytes && damage is null)
             {
                 segment.UnreadableAt = segment.UnreadableAt == from ? null : segment.UnreadableAt;
                 if (inSlice is null)
@@ -67,11 +64,11 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
                     continue;
                 }
                 segment.UnreadableAt = from;    // for health checks
+                store.LogDir.OnDamageFound(store.Partition);
                 if ((damage ?? segment.Damage) is { } known)
                 {
                     return Damaged(segment, known);
                 }
-                store.LogDir.OnDamageFound(store.Partition);    // a repair checks the segment
             }
             if (found.Kind != FindingKind.NoBatch)
             {
@@ -105,6 +102,15 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
         return end;
     }
 
+    private string? DamageOf(Segment segment, in Finding found, Offset from) => found.Kind switch
+    {
+        FindingKind.Damaged =>
+            $"no valid record batch at position {found.Start} of {_check.Describe(segment)}",
+        FindingKind.NoBatch when from < segment.EndOffset && !store.MayHaveGap(segment.EndOffset) =>
+            $"{_check.Describe(segment)} ends before offset {from}",
+        _ => null,
+    };
+
     /// <summary>Fails the read. The corruption is logged only once per segment.</summary>
     private LogSlice Damaged(Segment segment, string damage)
     {
@@ -114,7 +120,6 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
             shard.Trace.Emit(new LogDamageFound(store.Partition, segment.Damage));
         }
         segment.IsDamageReported = true;
-        store.LogDir.OnDamageFound(store.Partition);
         return new LogSlice(IoStatus.Failed, default, default, null) { Damage = damage };
     }
 

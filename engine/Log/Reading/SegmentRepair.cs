@@ -42,8 +42,10 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
         var pin = new SegmentPin(_store.Cache, segment);
         var status = await log.Loader.Load(segment);
         _life = segment.Checked;
-        var isRepaired = status == IoStatus.Ok && await RepairAll(sources);
-        NeedsNewFiles = !isRepaired && IsUnchanged && (NeedsNewFiles || status == IoStatus.NotFound);
+        var isGone = status == IoStatus.NotFound || segment.IsMissing
+            || (segment is { SizeBytes: 0, Damage: not null } && segment.BaseOffset < segment.EndOffset);
+        var isRepaired = status == IoStatus.Ok && !isGone && await RepairAll(sources);
+        NeedsNewFiles = !isRepaired && IsUnchanged && (NeedsNewFiles || isGone);
         if (isRepaired)
         {
             (segment.Damage, segment.UnreadableAt, segment.IsDamageReported) = (null, null, false);

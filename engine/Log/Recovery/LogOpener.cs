@@ -72,7 +72,9 @@ internal static class LogOpener
         var log = new PartitionLog(shard, recovery.Store, recovery.State)
         {
             IsDamaged = isDamaged && !logDir.IsOffline,
+            KeptStart = opening.KeptStart,
         };
+        CheckStart(shard.Trace, log, isAdopted ? null : opening.KeptStart?.Before, opening.StartOffset);
         TraceOpened(shard.Trace, log, recovery.State);
         return log;
 
@@ -100,6 +102,30 @@ internal static class LogOpener
         var log = new PartitionLog(shard, store, state);
         TraceOpened(shard.Trace, log, state);
         return log;
+    }
+
+    /// <summary>Takes the log's present start for the right one.</summary>
+    public static void AcceptStart(PartitionLog log)
+    {
+        log.LacksStart = false;
+        log.KeptStart?.Allow(log.Store.HasActive ? log.Store.Segments[0].BaseOffset : Offset.Zero);
+    }
+
+    private static void CheckStart(ITrace trace, PartitionLog log, Offset? allowed, Offset deletedEnd)
+    {
+        if (log.IsOffline)
+        {
+            return;
+        }
+        if (allowed is { } kept && log.Store.HasActive
+            && Offset.Max(kept, deletedEnd) is var expected && expected < log.Store.Segments[0].BaseOffset)
+        {
+            log.LacksStart = true;
+            trace.EmitIfListening(new LogGapFound(log.Partition, expected, log.Store.Segments[0].BaseOffset));
+            trace.Mark("first-segment-lost");
+            return;
+        }
+        AcceptStart(log);
     }
 
     private static void TraceOpened(ITrace trace, PartitionLog log, LogState state)

@@ -39,6 +39,9 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     /// <summary>The offset of the last fetch that failed on damage, until such a fetch succeeds.</summary>
     public Offset? UnreadableAt { get; set; }
 
+    /// <summary>Whether another program has deleted the file, which may still be open.</summary>
+    public bool IsMissing { get; set; }
+
     /// <summary>Whether damage has stopped an index rebuild, so that another scan would be in vain.</summary>
     public bool IsBeyondRebuild { get; set; }
 

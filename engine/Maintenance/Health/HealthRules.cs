@@ -189,8 +189,8 @@ internal static class HealthRules
                     ClusterProblem.DamagedRecords,
                     $"the log directory {name} has records that cannot be read: "
                         + Named(damaged.Select(static it => $"{it.Partition}"), NamesMax),
-                    "The broker repairs them when another replica has them intact, so start the partition's "
-                        + "other brokers. testbed log verify lists the damage");
+                    "The broker repairs them when a running replica has them intact. If none has, restore a "
+                        + "backup, or skip them with testbed delete-records. testbed log verify lists them");
             }
         }
     }

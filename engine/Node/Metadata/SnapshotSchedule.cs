@@ -37,6 +37,7 @@ internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
         _bytesMax = bytesMax;
         _intervalMs = intervalMs;
         metadata.Watch(this);
+        quorum.WhenDamaged(OnDamaged);
         SetTimer();
     }
 
@@ -53,6 +54,13 @@ internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
         _isIntervalOver = _quorum.CommittedBytes > _bytesBefore;
         TakeIfDue();
         SetTimer();
+    }
+
+    /// <summary>A replica that gets a new snapshot needs no damaged file.</summary>
+    private void OnDamaged()
+    {
+        _isIntervalOver = true;
+        TakeIfDue();
     }
 
     private void SetTimer()

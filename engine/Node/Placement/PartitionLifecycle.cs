@@ -336,6 +336,10 @@ internal sealed class PartitionLifecycle : IMetadataWatcher, ILogDirectoryListen
                 && image.Isr.Count >= int.Min(partition.Settings.MinInSyncReplicas, image.Replicas.Count);
             partition.Retries.OnState(
                 image.LeaderEpoch, takesWrites, partition.Log.Producers.Count, _node.Shard.Now);
+            if (partition.Log is { LacksStart: true, IsOffline: false } && image.Leader != NodeId.None)
+            {
+                SettleLostStart(partition.Log, image.Leader);
+            }
             if (image.Leader == _node.Settings.NodeId)
             {
                 _fetchers.StopFollowing(partition);
@@ -355,6 +359,21 @@ internal sealed class PartitionLifecycle : IMetadataWatcher, ILogDirectoryListen
             {
                 _fetchers.Follow(partition, image.Leader, image.LeaderEpoch);
             }
+        }
+    }
+
+    /// <summary>
+    /// The controller knows of the loss, so it elects this replica only if no other is better.
+    /// </summary>
+    private void SettleLostStart(PartitionLog log, NodeId leader)
+    {
+        if (leader == _node.Settings.NodeId)
+        {
+            LogOpener.AcceptStart(log);
+        }
+        else
+        {
+            log.LogDir.FailLog(log, $"the segments below offset {log.StartOffset} are missing");
         }
     }
 

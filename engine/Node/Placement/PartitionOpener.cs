@@ -231,6 +231,7 @@ internal sealed class PartitionOpener(
         {
             RecoveryPoint = Offset.Max(opening.RecoveryPoint, savedEnd),
             SyncedEnd = new Offset(end!.SyncedBefore),
+            KeptStart = new(logDir.Disk, name, topicId),
         };
         var log = await LogOpener.Open(node.Shard, logDir, directory, name, settings, opening);
         // If the log now starts below its saved start offset, new records will reuse those offsets. Save the

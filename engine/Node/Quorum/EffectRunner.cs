@@ -27,6 +27,9 @@ internal sealed class EffectRunner(
     private long _calls;
     private bool _isRunning;
     private int _votesWithheld;
+    private Instant _mayStepAsideAt;
+
+    public Action? DamageFound { get; set; }
 
     /// <summary>
     /// Stores a caller until its response is ready, and returns the token that identifies it.
@@ -185,23 +188,34 @@ internal sealed class EffectRunner(
         var reply = (isLeading, batches) switch
         {
             (false, _) => Plain(ErrorCode.NotLeaderOrFollower),
+            (_, null) when core.Log.Snapshot.End > response.Start =>
+                response.Reply with { Snapshot = core.Log.Snapshot },
             (_, null) => Plain(ErrorCode.KafkaStorageError),
             _ => response.Reply with { Batches = batches },
         };
         Respond(response.Token, reply);
-        if (isLeading && batches is null && response.Start >= log.Start)
+        if (reply.Error == ErrorCode.KafkaStorageError)
         {
-            StepAside();
+            DamageFound?.Invoke();    // a new snapshot takes the place of the records
         }
     }
 
-    /// <summary>Lets another voter serve the metadata that this one cannot read.</summary>
+    /// <summary>
+    /// Lets another voter serve the snapshot that this one cannot read. That happens seldom, because the next
+    /// leader may be damaged too.
+    /// </summary>
     private void StepAside()
     {
-        if (core.Voters.Count > 1)
+        const long PauseMs = 600_000;
+        if (shard.Now >= _mayStepAsideAt)
         {
-            shard.Trace.Mark("damaged-controller-resigned");
-            input(it => it.Resign(shard.Now));
+            _mayStepAsideAt = shard.Now.PlusMs(PauseMs);
+            shard.Trace.Mark("controller-meets-damage");
+            DamageFound?.Invoke();
+            if (core.Voters.Count > 1)
+            {
+                input(it => it.Resign(shard.Now));
+            }
         }
     }
 

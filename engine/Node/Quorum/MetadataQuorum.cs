@@ -251,6 +251,9 @@ internal sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
         return isTaken;
     }
 
+    /// <summary>Has the action called when this leader cannot read what another replica fetches.</summary>
+    internal void WhenDamaged(Action action) => _effects.DamageFound = action;
+
     internal void Resign() => Do(core => core.Resign(_shard.Now));
 
     /// <summary>

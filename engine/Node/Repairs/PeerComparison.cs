@@ -18,6 +18,8 @@ internal sealed class PeerComparison(NodeContext node, Partition partition, Peer
 {
     private const int CommitWaitsMax = 20;
     private const long CommitWaitMs = 100;
+    private const int MergesMax = 3;
+    private const long RepairWaitMs = 500;
 
     private readonly RecordDifferences _differences = new();
 
@@ -50,7 +52,19 @@ internal sealed class PeerComparison(NodeContext node, Partition partition, Peer
             other = await peer.Digest(from, own.End, own.SizeBytes);
         }
         var isEqual = (own.Hash, own.End) == (other.Value.Hash, other.Value.End);
-        return (isEqual && !_differences.HasSuspects) || await Merge(from, own.End, isEqual);
+        for (var attempt = 1; !isEqual || _differences.HasSuspects; attempt++)
+        {
+            if (await Merge(from, own.End, isEqual))
+            {
+                break;
+            }
+            if (attempt == MergesMax)
+            {
+                return false;
+            }
+            await node.Shard.Delay(RepairWaitMs);    // the read may have made the other replica repair itself
+        }
+        return true;
     }
 
     /// <summary>Searches the records from <paramref name="from"/> on for explanations.</summary>

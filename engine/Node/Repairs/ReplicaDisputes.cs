@@ -18,7 +18,8 @@ internal sealed class ReplicaDisputes(NodeContext node, ReplicaRepairs repairs)
 
     private readonly List<(Partition Partition, string Words)> _open = [];
 
-    public IEnumerable<NodeTrouble> Troubles => _open.Select(static it => new NodeTrouble(
+    public IEnumerable<NodeTrouble> Troubles =>
+        _open.Where(static it => !it.Partition.IsRemoved).Select(static it => new NodeTrouble(
         NodeTrouble.ReplicasDiffer,
         $"{it.Partition.Name}",
         it.Words,
@@ -36,7 +37,7 @@ internal sealed class ReplicaDisputes(NodeContext node, ReplicaRepairs repairs)
         {
             return null;
         }
-        var brokers = string.Join(" and ", sides.Select(static it => string.Join(',', it)));
+        var brokers = string.Join(" and ", sides.Select(static it => string.Join(',', it.Brokers)));
         var words = $"the replicas of {partition.Name} on the brokers {brokers} differ at offset {offset}";
         if (!IsOpen(partition.Name))
         {
@@ -47,13 +48,12 @@ internal sealed class ReplicaDisputes(NodeContext node, ReplicaRepairs repairs)
         return words;
     }
 
-    private async EngineTask Settle(Partition partition, Offset offset, List<List<int>>? sides)
+    private async EngineTask Settle(Partition partition, Offset offset, List<Side>? sides)
     {
         var pause = new DoublingPause(AskAgainMs, 30 * AskAgainMs);
         while (!partition.IsRemoved && sides is not { Count: <= 1 })
         {
-            if (sides is [{ Count: > 1 } largest, ..] && 2 * largest.Count > sides.Sum(static it => it.Count)
-                && !largest.Contains(node.Settings.NodeId.Value))
+            if (sides is not null && IsOutvoted(sides))
             {
                 repairs.OnOutvoted(partition);
             }
@@ -66,7 +66,7 @@ internal sealed class ReplicaDisputes(NodeContext node, ReplicaRepairs repairs)
     /// <summary>
     /// Returns the brokers grouped by their answer, the largest group first; null if one does not answer.
     /// </summary>
-    private async EngineTask<List<List<int>>?> Ask(Partition partition, Offset offset)
+    private async EngineTask<List<Side>?> Ask(Partition partition, Offset offset)
     {
         var self = node.Settings.NodeId.Value;
         if (node.ImageOf(partition) is not { } image || !image.Isr.Contains(self))
@@ -90,8 +90,19 @@ internal sealed class ReplicaDisputes(NodeContext node, ReplicaRepairs repairs)
             }
         }
         var sides = answers.GroupBy(static it => it.Record, static it => it.Broker);
-        return [.. sides.Select(static it => it.ToList()).OrderByDescending(static it => it.Count)];
+        return
+        [
+            .. sides.Select(static it => new Side([.. it], HasRecord: it.Key is not null))
+                .OrderByDescending(static it => it.Brokers.Count),
+        ];
     }
+
+    /// <summary>A majority that lacks the record proves nothing, because this may be its last copy.</summary>
+    private bool IsOutvoted(List<Side> sides) => sides[0] is { HasRecord: true, Brokers: var largest }
+        && 2 * largest.Count > sides.Sum(static it => it.Brokers.Count)
+        && !largest.Contains(node.Settings.NodeId.Value);
+
+    private sealed record Side(List<int> Brokers, bool HasRecord);
 }
 
 /// <summary>Replicas that are in sync have different records.</summary>

@@ -67,7 +67,8 @@ internal sealed class ReplicaRepairs(NodeContext node, PartitionLifecycle partit
     private static List<Segment> DamagedSegments(Partition partition) =>
         partition is { IsRemoved: false, Log.IsUsable: true }
             ? [.. partition.Log.Store.Segments.Where(
-                static it => (it.Damage, it.UnreadableAt) != (null, null))]
+                static it => it.IsMissing
+                || it.Damage is not null || it.UnreadableAt is not null)]
             : [];
 
     private void Add(Partition? partition)

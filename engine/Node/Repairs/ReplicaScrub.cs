@@ -28,6 +28,7 @@ internal sealed class ReplicaScrub(NodeContext node, Partition partition, Replic
         var peer = image is null ? null : NextInSync(image);
         _comparison = peer is null ? null : new(node, partition, peer);
         var end = await Read(pace);
+        await FindMissingFiles();
         var isCompared = end is not null && _comparison is not null && await _comparison.Finish(end.Value);
         peer?.Close();
         var difference = isCompared && _comparison!.Difference is { } offset
@@ -44,6 +45,25 @@ internal sealed class ReplicaScrub(NodeContext node, Partition partition, Replic
         ? "it is not compared, because it or all other replicas are out of sync"
         : $"it is not compared, because its leader has changed or broker {peer.Broker} cannot read its "
             + "replica";
+
+    /// <summary>Reads of an open file go on working after its deletion, until the next start.</summary>
+    private async EngineTask FindMissingFiles()
+    {
+        await _log.SegmentLock.Take();
+        var written = _log.Store.Segments.Where(static it => it.SizeBytes > 0).ToList();
+        var listing = await _log.Disk.List(_log.Directory);
+        var names = listing.Names.ToHashSet();
+        if (_log.IsUsable && listing.Status is IoStatus.Ok or IoStatus.NotFound
+            && written.Find(
+                it => !it.IsRetired && !names.Contains(LogFileNames.Segment(it.BaseOffset))) is { } lost)
+        {
+            lost.IsMissing = true;
+            _damage ??= $"{_log.Store.PathOf(LogFileNames.Segment(lost.BaseOffset))} in {_log.Disk.Name} is "
+                + "missing";
+            _log.LogDir.OnDamageFound(partition.Name);
+        }
+        _log.SegmentLock.End();
+    }
 
     private PeerLog? NextInSync(PartitionImage image)
     {

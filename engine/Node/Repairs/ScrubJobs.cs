@@ -17,6 +17,7 @@ internal sealed class ScrubJobs(
 {
     private const long AbandonedMs = 15_000;
     private const int RunningMax = 8;
+    private const int AttemptsMax = 5;
 
     private readonly List<Job> _jobs = [];
 
@@ -75,19 +76,29 @@ internal sealed class ScrubJobs(
     {
         foreach (var partition in job.Replicas.TakeWhile(_ => !IsAbandoned(job) && !scrubber.IsStopped))
         {
-            var (before, epoch) = (job.CheckedBytes, node.ImageOf(partition)?.PartitionEpoch);
-            var finding = await scrubber.Scrub(partition, bytesPerSecond, Count);
-            if (finding is { IsFlaw: false } && node.ImageOf(partition)?.PartitionEpoch != epoch)
-            {
-                job.CheckedBytes = before;    // another replica's repair changes the leader and the ISR
-                finding = await scrubber.Scrub(partition, bytesPerSecond, Count);
-            }
-            if (finding is not null)
+            if (await Scrub(job, partition, bytesPerSecond) is { } finding)
             {
                 job.Findings.Add(finding);
             }
         }
         job.IsDone = true;
+    }
+
+    /// <summary>Repeats an interrupted comparison, because repairs change the leader and the ISR.</summary>
+    private async EngineTask<ScrubFinding?> Scrub(Job job, Partition partition, long bytesPerSecond)
+    {
+        var before = job.CheckedBytes;
+        for (var attempt = 1; ; attempt++)
+        {
+            var epoch = node.ImageOf(partition)?.PartitionEpoch;
+            var finding = await scrubber.Scrub(partition, bytesPerSecond, Count);
+            if (finding is not { IsFlaw: false } || attempt == AttemptsMax || IsAbandoned(job)
+                || node.ImageOf(partition)?.PartitionEpoch == epoch)
+            {
+                return finding;
+            }
+            job.CheckedBytes = before;
+        }
 
         bool Count(int bytes)
         {

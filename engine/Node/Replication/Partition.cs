@@ -42,7 +42,7 @@ internal sealed class Partition : ILogListener
         {
             _self.Shard.Trace.EmitIfListening(
                 new PartitionOpened(name, topicId, log.StartOffset, log.EndOffset));
-            LacksRecords = log.LacksRecords || end?.Before > log.EndOffset.Value;
+            LacksRecords = log.LacksRecords || log.LacksStart || end?.Before > log.EndOffset.Value;
             KeepEnd();
             // Cap the saved high watermark at the log end. If a crash lost committed records, new records at
             // the same offsets are not committed yet.
@@ -330,6 +330,9 @@ internal sealed class Partition : ILogListener
         {
             log.Epochs.Assign(Epoch, log.EndOffset);
         }
+        Log.KeptStart?.Forget();
+        (Log.KeptStart, log.KeptStart) = (null, new(log.Disk, Name, TopicId));
+        LogOpener.AcceptStart(log);
         Log = log;
         _end?.Forget();
         _end = KeptEnd(log.Disk, Name, TopicId);
@@ -374,7 +377,8 @@ internal sealed class Partition : ILogListener
     {
         IsRemoved = true;
         _end?.Forget();
-        _end = null;
+        Log.KeptStart?.Forget();
+        (_end, Log.KeptStart) = (null, null);
         Waits.Fail(reason);
         _self.OnRoleChanged(this);
     }

@@ -76,11 +76,12 @@ internal sealed class ScrubCommand
         else
         {
             reports.ForEach(it => output.WriteLine(
-                $"{(it.IsRepaired ? "repaired" : "open")}: broker {it.Broker}"
-                    + $"{(it.Partition is { } name ? $", {name}" : "")}: {it.Words}"));
+                $"{(it.IsRepaired ? "repaired" : "open")}: "
+                    + $"{(it.Partition is { } name ? $"{name}, checked by " : "")}broker {it.Broker}: "
+                    + $"{it.Words}"));
             output.WriteLine($"Checked {scrub.CheckedBytes / 1e6:F1} MB in {scrub.ReplicaCount} replicas: "
                 + $"{reports.Count - openCount} repaired, {openCount} open."
-                + (openCount > 0 ? " Repairs go on, and `testbed health` says what to do." : ""));
+                + (openCount > 0 ? " `testbed health` says what to do." : ""));
         }
         return openCount == 0 ? ExitCode.Ok : ExitCode.Failed;
     }

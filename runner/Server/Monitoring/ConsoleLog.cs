@@ -151,31 +151,12 @@ internal sealed class ConsoleLog(NodeLog log) : ITraceListener
             DemotionChanged it => it.Words,
             StalledControllerResigned it =>
                 $"this controller resigns, because a write has waited {it.WaitMs} ms for its disk.",
-            LogRepaired it => $"{Name(it.Partition)} is repaired: {it.Bytes} bytes at byte {it.Position} of "
-                + $"{it.File} are from another replica. Check the disk.",
             CleaningStopped cleaning => $"{Name(cleaning.Partition)} is not compacted: {cleaning.Reason}.",
             LogWentOffline log => $"{Name(log.Partition)} is offline here: {log.Reason}. Unless other "
                 + "brokers have its records, clients get KAFKA_STORAGE_ERROR for it. `testbed health` says "
                 + "what to do.",
-            ReplicaSetAside it => $"{Name(it.Partition)} begins anew here, and its old files are in "
-                + $"{it.LogDirectory}/{it.Directory}. Check the disk.",
-            ReplicasDiffer it => $"{it.Words}. `testbed health` says what to do.",
-            QuorumLogSetAside it =>
-                $"the metadata log is fetched again from the other controllers: {it.Reason}. "
-                + "Until then its old files end in .torn. Check the disk.",
-            ReplicaDirectoryMissing it => $"{Name(it.Partition)} has no directory in {it.LogDirectory}, and "
-                + "is copied again from another replica. Unless you have removed the directory, check "
-                + "the disk.",
-            ReplicaLost lost => $"{Name(lost.Partition)} is unusable here, and its files stay in "
-                + $"{lost.LogDirectory}/{lost.Directory}. `testbed health` names the cause, and tells "
-                + "whether another broker serves the partition.",
             DiskOperationFailed disk => $"a disk operation failed in {disk.Directory}: {disk.Reason}. Check "
                 + "whether the disk is full, broken or mounted read-only.",
-            LogDamageFound damage => $"{Name(damage.Partition)} has damaged bytes: {damage.Reason}. Unless "
-                + "another replica repairs them, clients get CORRUPT_MESSAGE for them. Check the disk; "
-                + "`testbed log verify` lists all damage.",
-            LogGapFound gap => $"{Name(gap.Partition)} lacks offsets {gap.Start} to {gap.End - 1}. Unless "
-                + "the topic was once compacted, a segment is lost or damaged: run `testbed log verify`.",
             StoreHealthChanged { Problem: { } problem } it => $"the object store {it.Store} fails: "
                 + $"{problem}. Until it works, old records may be unreadable, and the disks fill.",
             StoreHealthChanged it => $"the object store {it.Store} works again.",
@@ -206,7 +187,33 @@ internal sealed class ConsoleLog(NodeLog log) : ITraceListener
                 + "while this broker was down. Otherwise keep it, and check the controllers' directories.",
             ReplicaMoveFailed move => $"{Name(move.Partition)} could not be moved to log directory "
                 + $"{move.LogDirectory}: {move.Reason}.",
-            _ => ClusterWords(happened),
+            _ => DamageWords(happened) ?? ClusterWords(happened),
+        };
+
+    private static string? DamageWords<T>(T happened)
+        where T : struct, ITraceEvent =>
+        happened switch
+        {
+            LogRepaired it => $"{Name(it.Partition)} is repaired: {it.Bytes} bytes at byte {it.Position} of "
+                + $"{it.File} are from another replica. Check the disk.",
+            ReplicaSetAside it => $"{Name(it.Partition)} begins anew here, and its old files are in "
+                + $"{it.LogDirectory}/{it.Directory}. Check the disk.",
+            ReplicasDiffer it => $"{it.Words}. `testbed health` says what to do.",
+            QuorumLogSetAside it =>
+                $"the metadata log is fetched again from the other controllers: {it.Reason}. "
+                + "Until then its old files end in .torn. Check the disk.",
+            ReplicaDirectoryMissing it => $"{Name(it.Partition)} has no directory in {it.LogDirectory}, and "
+                + "is copied again from another replica. Unless you have removed the directory, check "
+                + "the disk.",
+            ReplicaLost lost => $"{Name(lost.Partition)} is unusable here, and its files stay in "
+                + $"{lost.LogDirectory}/{lost.Directory}. `testbed health` names the cause, and tells "
+                + "whether another broker serves the partition.",
+            LogDamageFound damage => $"{Name(damage.Partition)} has damaged bytes: {damage.Reason}. Unless "
+                + "another replica repairs them, clients get CORRUPT_MESSAGE for them. Check the disk; "
+                + "`testbed log verify` lists all damage.",
+            LogGapFound gap => $"{Name(gap.Partition)} lacks offsets {gap.Start} to {gap.End - 1}. Unless "
+                + "the topic was once compacted, a segment is lost or damaged: run `testbed log verify`.",
+            _ => null,
         };
 
     /// <summary>Like <see cref="Words"/>, for the events that are not about a disk or a socket.</summary>

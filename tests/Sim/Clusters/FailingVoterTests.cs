@@ -79,7 +79,7 @@ public sealed class FailingVoterTests
         _bench.Reunite(old);
 
         _bench.Until(() => _bench.Node(old).Metadata.Problem is not null);
-        Assert.Contains("is damaged at offset", _bench.Node(old).Metadata.Problem);
+        Assert.Contains("has damaged or unreadable records", _bench.Node(old).Metadata.Problem);
     }
 
     /// <summary>A controller that is not active may have old ACLs, or none after a restart.</summary>

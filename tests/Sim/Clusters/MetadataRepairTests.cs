@@ -1,3 +1,4 @@
+using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Sim;
@@ -58,7 +59,7 @@ public sealed class MetadataRepairTests
     }
 
     [Fact]
-    public void A_leader_that_cannot_read_its_log_for_another_voter_resigns()
+    public void A_leader_that_cannot_read_its_log_sends_a_snapshot()
     {
         var (leader, behind) = (_bench.Controller, _bench.Others[0]);
         _bench.Crash(behind, CrashKind.Process);
@@ -68,6 +69,23 @@ public sealed class MetadataRepairTests
         _bench.World.Restart(behind);
 
         _bench.Until(() => _bench.IsReady && _bench.Node(behind).Metadata.Image.Topic("late") is not null);
+    }
+
+    [Fact]
+    public void Voters_that_are_all_damaged_serve_a_restarted_one_from_memory()
+    {
+        var hit = _bench.Others[0];
+        foreach (var id in _bench.Ids.Where(id => id != hit))
+        {
+            _bench.World.Node(id).Disks[0].FlipBit(Segment, 300_000);
+        }
+        _bench.World.RunForMs(30_000);
+        var epoch = _bench.Node(_bench.Controller).Quorum!.Epoch.Value;
+
+        RestartDamaged(hit);
+
+        _bench.Until(() => _bench.IsReady);
+        Assert.InRange(_bench.Node(hit).Quorum!.Epoch.Value, epoch, epoch + 5);
     }
 
     private bool HasAside(NodeId node) =>

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -21,8 +22,6 @@ public sealed class ScrubComparisonTests
 
     private readonly ClusterBench _bench = new(seed: 1, count: 3, settings: ["log.cleaner.backoff.ms=500"]);
 
-    private SimDisk Disk => _bench.World.Node(Hit).Disks[0];
-
     [Fact]
     public void Replicas_that_have_compacted_differently_are_equal()
     {
@@ -41,7 +40,7 @@ public sealed class ScrubComparisonTests
         Create([2, 1, 3]);
         Write(rounds: 1);
         var size = SizeOf(Hit);
-        LoseSegment();
+        LoseSegment(Hit, 1);
         Assert.InRange(SizeOf(Hit), 1, size - 1);
 
         var reports = Scrub();
@@ -57,7 +56,7 @@ public sealed class ScrubComparisonTests
     {
         Create([1, 2]);
         Write(rounds: 1);
-        LoseSegment();
+        LoseSegment(Hit, 1);
         var sizes = (SizeOf(new NodeId(1)), SizeOf(Hit));
 
         Assert.Equal([false, false], Scrub().Select(static it => it.IsRepaired));
@@ -67,12 +66,75 @@ public sealed class ScrubComparisonTests
         Assert.Contains(check.Problems, static it => it.Kind == NodeTrouble.ReplicasDiffer);
     }
 
-    private void Create(int[] replicas, string ratio = "1")
+    [Fact]
+    public void A_majority_that_lacks_records_does_not_overwrite_their_last_copy()
+    {
+        Create([1, 2, 3]);
+        Write(rounds: 1);
+        var size = SizeOf(new NodeId(1));
+        LoseSegment(Hit, 1);
+        LoseSegment(new NodeId(3), 1);
+
+        Assert.Contains(Scrub(), static it => !it.IsRepaired);
+
+        Assert.Equal(size, SizeOf(new NodeId(1)));
+    }
+
+    [Fact]
+    public void A_lost_first_segment_is_not_taken_for_retention()
+    {
+        Create([2, 1, 3], policy: "delete");
+        Write(rounds: 1);
+        var size = SizeOf(Hit);
+
+        LoseSegment(Hit, 0);
+
+        Assert.All(_bench.Ids, id => Assert.Equal(size, SizeOf(id)));
+    }
+
+    [Fact]
+    public void An_only_replica_reports_its_lost_first_segment()
+    {
+        Create([2], policy: "delete");
+        Write(rounds: 1);
+
+        LoseSegment(Hit, 0);
+
+        Assert.NotNull(_bench.Node(Hit).Metadata.Image.Topic(Prices.Topic)!.Partitions[0].Loss);
+    }
+
+    [Fact]
+    public void An_emptied_segment_is_copied_again()
+    {
+        Create([2, 1, 3], policy: "delete");
+        Write(rounds: 1);
+        var size = SizeOf(Hit);
+        LoseSegment(Hit, 0, rest: []);
+
+        Assert.All(Scrub(), static it => Assert.True(it.IsRepaired, it.Words));
+
+        Assert.Equal(size, SizeOf(Hit));
+    }
+
+    [Fact]
+    public void A_segment_that_is_deleted_under_a_running_broker_is_copied_again()
+    {
+        Create([2, 1, 3], policy: "delete");
+        Write(rounds: 1);
+        var (disk, path) = (_bench.World.Node(Hit).Disks[0], SegmentOf(Hit, ^1));
+        disk.Tree.FindDirectory("prices-0")!.Live.Remove(Path.GetFileName(path));
+
+        Assert.Contains(Scrub(), static it => it.IsRepaired && it.Words.Contains(" is missing"));
+
+        Assert.Equal(SizeOf(new NodeId(1)), SizeOf(Hit));
+    }
+
+    private void Create(int[] replicas, string ratio = "1", string policy = "compact")
     {
         var topic = new NewTopic(Prices.Topic)
         {
             Assignment = [replicas],
-            Configs = [new("cleanup.policy", "compact"), new("segment.ms", "1000"),
+            Configs = [new("cleanup.policy", policy), new("segment.ms", "1000"),
                 new("min.cleanable.dirty.ratio", ratio)],
         };
         _bench.Run(() => _bench.Admin.CreateTopics([topic], 5_000));
@@ -89,13 +151,15 @@ public sealed class ScrubComparisonTests
         }
     }
 
-    private void LoseSegment()
+    private string SegmentOf(NodeId node, Index index) => _bench.World.Node(node).Disks[0].FilePaths()
+        .Where(static it => it.StartsWith("prices-0/", StringComparison.Ordinal))
+        .Where(static it => it.EndsWith(".log", StringComparison.Ordinal)).ElementAt(index);
+
+    private void LoseSegment(NodeId node, int index, byte[]? rest = null)
     {
-        _bench.Crash(Hit, CrashKind.Process);
-        var files = Disk.FilePaths().Where(static it => it.StartsWith("prices-0/", StringComparison.Ordinal));
-        var second = files.Where(static it => it.EndsWith(".log", StringComparison.Ordinal)).ElementAt(1);
-        Disk.Tamper(second, null);
-        _bench.World.Restart(Hit);
+        _bench.Crash(node, CrashKind.Process);
+        _bench.World.Node(node).Disks[0].Tamper(SegmentOf(node, index), rest);
+        _bench.World.Restart(node);
         _bench.Until(() => _bench.IsReady);
         _bench.World.RunForMs(3_000);
     }

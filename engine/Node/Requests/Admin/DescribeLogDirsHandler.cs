@@ -100,7 +100,7 @@ internal sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandle
                 PartitionIndex = partition.Name.Partition,
                 PartitionSize = partition.Log.SizeBytes,
                 IsDamaged = partition.Log.Store.Segments.Any(
-                    segment => segment.UnreadableAt >= partition.Log.StartOffset),
+                    segment => segment.IsMissing || segment.UnreadableAt >= partition.Log.StartOffset),
                 RemoteSize = admin.Node.Tiers.Of(partition)?.Served?.SizeBytes ?? -1,
             };
         }
