@@ -254,7 +254,14 @@ internal sealed class FollowedPartition(
     private async EngineTask<bool> TruncateDiverged(EpochStart known)
     {
         var isAllNewer = Log.Epochs.Starts is [var first, ..] && first.Epoch > known.Epoch;
-        if (!await Truncate(Log.Epochs.TruncationPoint(known, partition.HighWatermark, Log.EndOffset)))
+        var point = Log.Epochs.TruncationPoint(known, partition.HighWatermark, Log.EndOffset);
+        if (Log.Settings.IsCompacted && point < Offset.Min(Log.EndOffset, Log.LogDir.GapsEnd(partition.Name)))
+        {
+            // An election has lost committed records, and compaction may have removed older values for them.
+            node.Shard.Trace.Mark("compacted-replica-emptied");
+            point = Offset.Zero;
+        }
+        if (!await Truncate(point))
         {
             return false;
         }

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using Testbed.Compression;
 using Testbed.Foundation;
 using Testbed.Log;

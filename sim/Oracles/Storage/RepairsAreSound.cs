@@ -1,4 +1,3 @@
-using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Repairs;

@@ -40,13 +40,9 @@ internal sealed class LocalRegistryLeader(NodeContext node, RegistryLinks links,
         {
             return (ErrorCode.None, default);
         }
-        var slice = await log.Read(from, end, RegistryLimits.FetchBytes, atLeastOne: true);
-        var bytes = new byte[slice.SizeBytes];
-        var isRead = slice.Status == IoStatus.Ok && (bytes is []
-            || (await log.Disk.Read(slice.Range.File, slice.Range.Offset, bytes)).Count == bytes.Length);
-        slice.Release();
+        var bytes = await log.ReadCopy(from, end, RegistryLimits.FetchBytes);
         return Find(out error) is null ? (error, default)
-            : isRead ? (ErrorCode.None, bytes)
+            : bytes is not null ? (ErrorCode.None, bytes)
             : (ErrorCode.KafkaStorageError, default);
     }
 

@@ -51,7 +51,14 @@ internal sealed class MetadataConfirmation(NodeContext node, RegistryLinks links
             .Where(it => silentMax > 0 || node.Image.Broker(new NodeId(it)) is { IsFenced: false })
             .Where(it => it != partition.Leader.Value && it != node.Settings.NodeId.Value)
             .ToList();
-        return Poll(others, others.Count - silentMax, it => it.TopicId == topic.Id
+        var needed = others.Count - silentMax;
+        if (needed <= 0 && partition.Leader == node.Settings.NodeId)
+        {
+            // The partition may have gained replicas, which can commit without this cut-off leader.
+            others = OtherBrokers(areFenced: false);
+            needed = Math.Min(1, others.Count);
+        }
+        return Poll(others, needed, it => it.TopicId == topic.Id
             && it.Partitions.Find(static one => one.PartitionIndex == 0)?.LeaderEpoch
                 <= partition.LeaderEpoch.Value);
     }
