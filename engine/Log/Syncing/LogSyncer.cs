@@ -80,7 +80,7 @@ internal sealed class LogSyncer(IShard shard, PartitionLog log, LogStore store)
     /// </param>
     public async EngineTask<bool> Settle(bool erases)
     {
-        while (!IsIdle || ((IsJournaled || (erases && _hasLeftCopies)) && !log.IsOffline))
+        while (!IsIdle || ((IsJournaled || (erases && _hasLeftCopies)) && !store.LogDir.IsOffline))
         {
             if (IsIdle)
             {

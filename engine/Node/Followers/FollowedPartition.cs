@@ -35,6 +35,10 @@ internal sealed class FollowedPartition(
     /// <summary>After a crash, the saved high watermark may be below the compacted records.</summary>
     private Offset KnownCommittedEnd => Offset.Max(partition.HighWatermark, partition.CompactedEnd);
 
+    /// <summary>Whether the log is compacted, and no election counts on its records.</summary>
+    private bool MayCopyAgain => Log.Settings.IsCompacted && node.ImageOf(partition) is { } image
+        && node.Settings.NodeId.Value is var self && !image.IsEligible(self) && !image.Doubted.Contains(self);
+
     public LeaderEpoch Epoch => epoch;
 
     /// <summary>The end of the current backoff. The partition is not fetched before this time.</summary>
@@ -255,7 +259,7 @@ internal sealed class FollowedPartition(
     {
         var isAllNewer = Log.Epochs.Starts is [var first, ..] && first.Epoch > known.Epoch;
         var point = Log.Epochs.TruncationPoint(known, partition.HighWatermark, Log.EndOffset);
-        if (Log.Settings.IsCompacted && point < Offset.Min(Log.EndOffset, Log.LogDir.GapsEnd(partition.Name)))
+        if (point < Offset.Min(Log.EndOffset, Log.LogDir.GapsEnd(partition.Name)) && MayCopyAgain)
         {
             // An election has lost committed records, and compaction may have removed older values for them.
             node.Shard.Trace.Mark("compacted-replica-emptied");

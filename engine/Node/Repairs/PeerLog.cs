@@ -35,11 +35,18 @@ internal sealed class PeerLog(NodeContext node, Partition partition, int broker,
     public Offset End { get; private set; }
 
     /// <summary>Returns null if the read fails, or the offset is not committed there.</summary>
-    public async EngineTask<ReadOnlyMemory<byte>?> Read(Offset from) =>
-        await Fetch(new() { FetchOffset = from.Value, PartitionMaxBytes = ReadBytes }) is { } part
-            && from < End
-            ? part.Records.Memory
-            : default(ReadOnlyMemory<byte>?);
+    public async EngineTask<ReadOnlyMemory<byte>?> Read(Offset from)
+    {
+        var part = await Fetch(new() { FetchOffset = from.Value, PartitionMaxBytes = ReadBytes });
+        if (part is null || from >= End)
+        {
+            return null;
+        }
+
+        // A leader also sends nothing while it waits for the object store. A digest tells its local start.
+        var isRemote = part.Records.SizeBytes == 0 && (await Digest(from, from, 1) is null || from < Start);
+        return isRemote ? default(ReadOnlyMemory<byte>?) : part.Records.Memory;
+    }
 
     /// <summary>
     /// Returns null if the request fails. The digest ends at None if the batches cannot be read, or if the

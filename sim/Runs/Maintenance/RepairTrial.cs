@@ -11,6 +11,7 @@ using Testbed.Node.Replication;
 using Testbed.Sim.Clusters;
 using Testbed.Sim.Formats;
 using Testbed.Sim.Oracles;
+using Testbed.Sim.Plans;
 using Testbed.Sim.Workloads;
 
 namespace Testbed.Sim.Runs;
@@ -41,7 +42,7 @@ internal sealed class RepairTrial(Cluster cluster, ClientContext client, Instant
         }
         var (name, batch) = (replica.Name, _random.Shuffled(Batches(node, replica.Name))[0]);
         var others = _random.Shuffled(ImageOf(replica)!.Replicas.Where(id => id != node)).ToList();
-        var isForged = others.Count > 1 && replica.Settings.MinInSyncReplicas <= others.Count
+        var isForged = others.Count > 1 && MayBeCopiedAgain(replica)
             && batch.Header is { HasAppendTime: false, RecordsCount: > 0 }
             && !replica.Log.Settings.IsCompacted
             && _random.Chance(1, 3);
@@ -157,8 +158,13 @@ internal sealed class RepairTrial(Cluster cluster, ClientContext client, Instant
     /// </summary>
     private bool IsQuiet(Partition replica) => replica.Log.IsUsable
         && ImageOf(replica) is { Loss: null } image && image.Isr.Count == image.Replicas.Count
-        && (!replica.Log.Settings.IsCompacted || image.Isr.Count == 1
-            || image.Isr.Count > replica.Settings.MinInSyncReplicas);
+        && (!replica.Log.Settings.IsCompacted || image.Isr.Count == 1 || MayBeCopiedAgain(replica));
+
+    /// <summary>Whether the ISR can spare the replica, and another one may lead.</summary>
+    private bool MayBeCopiedAgain(Partition replica) =>
+        ImageOf(replica)!.Isr is var inSync && inSync.Count > replica.Settings.MinInSyncReplicas
+        && !inSync.Any(id => cluster.Machine(id).Setting("leadership.cordoned") == "true")
+        && !cluster.Plan.Clients.OfType<ReconfigurerPlan>().Any();
 
     /// <summary>Returns the committed batches that the broker still serves.</summary>
     private List<StoredPlace> Batches(int node, TopicPartition name)

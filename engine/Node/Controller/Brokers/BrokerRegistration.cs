@@ -45,6 +45,7 @@ internal static class BrokerRegistration
         var record = Record(request);
         var registeredAt = draft.NextOffset;
         var wasClean = WasClean(known, sessions, request);
+        record.CopiedAtEpoch = wasClean ? -1 : request.StoredBrokerEpoch;
         sessions.Put(id, new BrokerSession(now, Offset.None, registeredAt)
         {
             Follows = wasClean ? request.PreviousBrokerEpoch : -1,
@@ -53,6 +54,7 @@ internal static class BrokerRegistration
         {
             record.BrokerEpoch = known.Epoch;
             record.Fenced = known.IsFenced;
+            record.CopiedAtEpoch = known.CopiedAtEpoch;
             record.InControlledShutdown = known.IsShuttingDown;
             draft.Add(record);
             // The same incarnation registers again if its directories changed, or if it finds that it has
@@ -124,6 +126,7 @@ internal static class BrokerRegistration
             || request.StoredBrokerEpoch < 0
             || request.StoredBrokerEpoch >= known.Epoch
             || request.StoredBrokerEpoch == sessions.Of(known).Follows
+            || request.StoredBrokerEpoch == known.CopiedAtEpoch
             || !known.Directories.Intersect(request.LogDirs).Any())
         {
             return null;

@@ -26,6 +26,12 @@ public sealed record BrokerImage(
     /// </summary>
     public bool IsShuttingDown { get; init; }
 
+    /// <summary>
+    /// The broker epoch of the copied directories with which it has registered, until it is unfenced;
+    /// otherwise -1. If it dies before that, its next start names the same epoch and is no older copy.
+    /// </summary>
+    internal long CopiedAtEpoch { get; init; } = -1;
+
     /// <summary>The feature levels that the broker supports.</summary>
     public IReadOnlyList<FeatureRange> SupportedFeatures { get; init; } = [];
 

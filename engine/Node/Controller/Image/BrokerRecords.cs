@@ -26,7 +26,10 @@ internal static class BrokerRecords
                 image.Put(BrokerOf(image, fenced.Id, fenced.Epoch) with { IsFenced = true });
                 return true;
             case UnfenceBrokerRecord unfenced:
-                image.Put(BrokerOf(image, unfenced.Id, unfenced.Epoch) with { IsFenced = false });
+                image.Put(BrokerOf(image, unfenced.Id, unfenced.Epoch) with
+                {
+                    IsFenced = false, CopiedAtEpoch = -1,
+                });
                 return true;
             default:
                 return false;
@@ -60,6 +63,7 @@ internal static class BrokerRecords
         Rack = broker.Rack,
         Fenced = broker.IsFenced,
         InControlledShutdown = broker.IsShuttingDown,
+        CopiedAtEpoch = broker.CopiedAtEpoch,
         LogDirs = [.. broker.Directories],
         CordonedLogDirs = broker.CordonedDirectories.Count == 0 ? null : [.. broker.CordonedDirectories],
     };
@@ -88,6 +92,7 @@ internal static class BrokerRecords
         record.EarlyLogDirs ?? record.LogDirs)
     {
         IsShuttingDown = record.InControlledShutdown,
+        CopiedAtEpoch = record.CopiedAtEpoch,
         SupportedFeatures =
         [
             .. record.Features.Select(static feature =>
@@ -100,6 +105,7 @@ internal static class BrokerRecords
         before with
         {
             IsFenced = change.Fenced == 0 ? before.IsFenced : change.Fenced > 0,
+            CopiedAtEpoch = change.Fenced < 0 ? -1 : before.CopiedAtEpoch,
             IsShuttingDown = before.IsShuttingDown || change.InControlledShutdown > 0,
             Directories = change.EarlyLogDirs
                 ?? (change.LogDirs.Count == 0 ? before.Directories : change.LogDirs),
