@@ -122,7 +122,7 @@ internal static class PlantedReplicationBugs
         new("shorter-log-trusted", ["I1", "I2", "lost-write"], [
             new(
                 "engine/Node/Replication/Partition.cs",
-                "LacksRecords = log.LacksRecords || end?.Before > log.EndOffset.Value;",
+                "LacksRecords = log.LacksRecords || log.LacksStart || end?.Before > log.EndOffset.Value;",
                 "LacksRecords = end?.Before < -1;"),
         ]) { Replicas = Most },
 

@@ -1,5 +1,4 @@
 using System;
-using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Replication;

@@ -1,5 +1,4 @@
 using System;
-using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Log;

@@ -48,12 +48,12 @@ internal sealed class HealthTrials
             block.End(World.Now);
             untilTrue(() => health.Begin(down: []));
         }
-        if (_plan.SickNode is { } sick && MayGoOn())
+        if (_plan.SickNode is { } sick && MayGoOn(sick))
         {
             new SicknessTrial(_stage, _cluster, health.Client!, until).Run(sick, _plan.IsFrozen);
             untilTrue(() => health.Begin(down: []));
         }
-        if (_plan.DamagedNode is { } damaged && MayGoOn())
+        if (_plan.DamagedNode is { } damaged && MayGoOn(damaged))
         {
             if (!new RepairTrial(_cluster, health.Client!, until).Run(damaged))
             {
@@ -72,7 +72,8 @@ internal sealed class HealthTrials
             untilTrue(EndQuorum);
         }
 
-        bool MayGoOn() => health.Client is not null && World.Violation is null && World.Now < until;
+        bool MayGoOn(int id) => _stage.Members.Contains(id) && health.Client is not null
+            && World.Violation is null && World.Now < until;
     }
 
     private void CopyStore() => (_storeCopy, _copiedMarks) = (World.Store.Bucket.Copy(), LastMarks());
