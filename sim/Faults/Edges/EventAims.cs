@@ -71,6 +71,10 @@ internal sealed class EventAims(FaultInjector scene) : IOracle, IStepWatcher, IM
         else if (fault.Effect == EventEffect.Hold)
         {
             var end = EndOf(fault);
+            if (fault.ForMs >= DelayMeter.StallMs)
+            {
+                disk.HeldUntil = Instant.Max(disk.HeldUntil, end);
+            }
             scene.Trouble(fault, node, disk.Name, fault.ForMs, (in DiskRequest asked) =>
                 new DiskFault(ExtraTicks: asked == chosen ? Math.Max(0, end.Ticks - world.Now.Ticks) : 0));
         }

@@ -148,10 +148,11 @@ internal sealed class TenantProgram(
     /// <summary>Logs in, and then again as another user with the right password (KIP-368).</summary>
     private async EngineTask ChangeUser(TenantCall call)
     {
-        var connection = Connect(call, ConnectionSecurity.Plaintext);
+        var connectCount = 0;    // on a new connection, the second login is a first one
+        var connection = Connect(call, ConnectionSecurity.Plaintext, (_, _) => connectCount++);
         if (await LogIn(connection, Credentials(NewestGeneration))
             && await LogIn(connection, SimUsers.Credentials(plan.Mechanism, SimUsers.App))
-            && await IsServed(connection))
+            && await IsServed(connection) && connectCount == 1)
         {
             oracles.Logins.OnServed(call, "after it had changed its user");
         }
@@ -184,10 +185,11 @@ internal sealed class TenantProgram(
             : (await connection.Send<SaslAuthenticateResponse>(request, terms)).Response;
     }
 
-    private BrokerConnection Connect(TenantCall call, ConnectionSecurity security) => new(
+    private BrokerConnection Connect(
+        TenantCall call, ConnectionSecurity security, Action<NetworkAddress, bool>? onConnect = null) => new(
         client.Shard,
         new NetworkAddress(SimNode.HostOf(call.Broker), NodeProperties.Port),
-        new ConnectionOptions { ClientId = plan.ClientId, Security = security });
+        new ConnectionOptions { ClientId = plan.ClientId, Security = security, OnConnect = onConnect });
 
     private SaslCredentials Credentials(int generation)
     {

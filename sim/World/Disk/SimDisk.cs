@@ -93,6 +93,9 @@ public sealed class SimDisk
     /// <summary>The end of the last fault under which a sync could take seconds.</summary>
     internal Instant StalledUntil { get; set; }
 
+    /// <summary>The end of the last fault that has held a single request for seconds.</summary>
+    internal Instant HeldUntil { get; set; }
+
     /// <summary>Whether a fault has ever made an operation fail.</summary>
     internal bool HasRefused { get; private set; }
 
