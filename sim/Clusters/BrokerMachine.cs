@@ -64,7 +64,8 @@ internal sealed class BrokerMachine : IWork, IFaultMachine
 
     /// <summary>Whether the node turns clients away, because a fault has stalled its disk.</summary>
     internal bool IsDeposed => Running is { IsDeposed: true }
-        && (Node.Disks.Any(it => it.StalledUntil != default || it.HeldUntil > _cluster.World.Now)
+        && (Node.Disks.Any(it => it.StalledUntil != default
+                || _cluster.World.Now < it.HeldUntil?.PlusMs(DelayMeter.StallMs))
             || _cluster.Plan.Faults.Any(it => it is SlowDisk && it.Nodes.Contains(Node.Id.Value)));
 
     /// <summary>Whether a disk is crowded, or the node has not noticed yet that it has room again.</summary>

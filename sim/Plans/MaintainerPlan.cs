@@ -36,8 +36,17 @@ internal sealed record MaintainerPlan : OperatorPlan
     /// </summary>
     public bool FindsNodeDead { get; init; }
 
+    /// <summary>If true, only the node of the first task has an intact copy of one batch.</summary>
+    public bool FindsCopiesRotten { get; init; }
+
     /// <summary>If true, somebody creates and deletes topics at the procedures' steps.</summary>
     public bool HasNeighbour { get; init; }
+
+    /// <summary>If true, the operator has throttles already, which the procedures must put back.</summary>
+    public bool HasThrottles { get; init; }
+
+    /// <summary>The operator's shell commands that go wrong, each once.</summary>
+    public IReadOnlyList<CommandFault> CommandFaults { get; init; } = [];
 
     public IEnumerable<string> Problems(Plan plan)
     {
@@ -50,6 +59,25 @@ internal sealed record MaintainerPlan : OperatorPlan
             }
         }
     }
+}
+
+/// <summary>A shell command that goes wrong.</summary>
+/// <param name="Number">Counts the commands of all runs from 1.</param>
+/// <param name="Effect">What happens.</param>
+internal sealed record CommandFault(int Number, CommandEffect Effect);
+
+/// <summary>The ways in which a shell command goes wrong.</summary>
+[JsonConverter(typeof(KebabCase<CommandEffect>))]
+internal enum CommandEffect
+{
+    /// <summary>It fails at once, as when ssh reaches no machine.</summary>
+    Fails,
+
+    /// <summary>It fails after its work, as when ssh loses its connection.</summary>
+    FailsLate,
+
+    /// <summary>It does nothing, and ends only at its limit.</summary>
+    Hangs,
 }
 
 /// <summary>One procedure, and the nodes for which it runs.</summary>

@@ -225,6 +225,11 @@ internal static class UndoneFixes
             new("sim/Strict/Causes/StoreNeeds.cs", "it.Manifests.IsDeposed", "false"),
         ]),
 
+        // Two writers of dead letters displace each other's download for ever.
+        new("dead-letter-download-displaced", ["share-end"], [
+            new("engine/Node/DeadLetters/DeadLetterWriter.cs", "job.Download = source.Download;", ""),
+        ]),
+
         // A leader must count the fetch of a restarted voter, although that fetch still waits for a probe.
         new("fetch-counted-before-the-probe", ["K16"], [
             new(

@@ -93,6 +93,7 @@ public sealed class LogDirectoryAdmin(ClusterClient cluster)
         {
             TotalBytes = directory.TotalBytes < 0 ? null : directory.TotalBytes,
             UsableBytes = directory.UsableBytes < 0 ? null : directory.UsableBytes,
+            IsCordoned = directory.IsCordoned,
         };
     }
 }
@@ -105,6 +106,8 @@ public sealed record LogDirectoryDescription(
     public long? TotalBytes { get; init; }
 
     public long? UsableBytes { get; init; }
+
+    internal bool IsCordoned { get; init; }
 }
 
 /// <summary>A replica in a log directory.</summary>

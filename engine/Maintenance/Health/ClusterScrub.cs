@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
@@ -18,6 +19,12 @@ internal sealed class ClusterScrub(string? topic, int? broker, long bytesPerSeco
 
     private DescribeLogDirsResponseScrub[] _progress = [];
 
+    /// <summary>If given, only the other replicas of this broker's partitions are checked.</summary>
+    public int? SharedWith { get; init; }
+
+    /// <summary>Is called after each answer of a broker.</summary>
+    public Action? OnProgress { get; init; }
+
     /// <summary>Another thread may read this and the two sizes during the run.</summary>
     public int ReplicaCount => _progress.Sum(static it => it.ReplicaCount);
 
@@ -32,7 +39,10 @@ internal sealed class ClusterScrub(string? topic, int? broker, long bytesPerSeco
         var brokers = await Brokers(queries);
         var scrub = new DescribeLogDirsRequestScrub
         {
-            Id = queries.Shard.Random("scrub").NextUuid(), Topic = topic, BytesPerSecond = bytesPerSecond,
+            Id = queries.Shard.Random("scrub").NextUuid(),
+            Topic = topic,
+            BytesPerSecond = bytesPerSecond,
+            SharedWith = SharedWith ?? -1,
         };
         _progress = [.. brokers.Select(static _ => new DescribeLogDirsResponseScrub())];
         var reports = await ClusterQueries.AskEach(
@@ -43,8 +53,10 @@ internal sealed class ClusterScrub(string? topic, int? broker, long bytesPerSeco
     private async EngineTask<List<int>> Brokers(ClusterQueries queries)
     {
         var topics = (await queries.Topics()).Where(it => it.Name == (topic ?? it.Name)).ToList();
-        var brokers = topics.SelectMany(static it => it.Partitions).SelectMany(static it => it.Replicas)
-            .Where(id => id == (broker ?? id)).Distinct().Order().ToList();
+        var brokers = topics.SelectMany(static it => it.Partitions)
+            .Where(it => SharedWith is not { } other || it.Replicas.Contains(other))
+            .SelectMany(static it => it.Replicas)
+            .Where(id => id == (broker ?? id) && id != SharedWith).Distinct().Order().ToList();
         if (topics is [] && topic is not null)
         {
             throw new MaintenanceException(
@@ -70,16 +82,20 @@ internal sealed class ClusterScrub(string? topic, int? broker, long bytesPerSeco
             {
                 var why = result.IsOk ? "it runs Kafka or an earlier release" : queries.WordsOf(result);
                 _progress[index].IsDone = true;
-                return [new(id, null, $"it is not checked: {why}", IsRepaired: false)];
+                return [new(id, null, $"it is not checked: {why}", IsRepaired: false) { IsUnable = result.IsOk }];
             }
             var now = _progress[index] = result.Value ?? _progress[index];
+            OnProgress?.Invoke();
             deadline =
                 now.IsDone ? Instant.Min(deadline, queries.Shard.Now.PlusMs(RepairWaitMs)) : Instant.Never;
             if (now.IsDone
                 && (queries.Shard.Now >= deadline || !now.Findings.Exists(static it => it.MayBeRepaired)))
             {
-                return now.Findings.ConvertAll(
-                    it => new ScrubReport(id, new(it.Topic, it.PartitionIndex), it.Words, it.IsRepaired));
+                return now.Findings.ConvertAll(it =>
+                    new ScrubReport(id, new(it.Topic, it.PartitionIndex), it.Words, it.IsRepaired)
+                    {
+                        IsReadable = it.IsReadable || it.IsRepaired,
+                    });
             }
             await queries.Shard.Delay(PollMs);
         }
@@ -87,4 +103,11 @@ internal sealed class ClusterScrub(string? topic, int? broker, long bytesPerSeco
 }
 
 /// <summary>A finding of a scrub. It has no partition if it concerns the whole broker.</summary>
-internal sealed record ScrubReport(int Broker, TopicPartition? Partition, string Words, bool IsRepaired);
+internal sealed record ScrubReport(int Broker, TopicPartition? Partition, string Words, bool IsRepaired)
+{
+    /// <summary>True if the replica has no damage now.</summary>
+    public bool IsReadable { get; init; }
+
+    /// <summary>True if the broker runs a program that has no scrubber.</summary>
+    public bool IsUnable { get; init; }
+}

@@ -45,7 +45,10 @@ internal sealed record HealthCheck(string Summary, List<ClusterProblem> Problems
     [
         .. Problems.Where(static it => it.Kind == ClusterProblem.DirectoriesUnknown),
         .. Unchecked.Where(static it => it.IsPassing).Select(static it =>
-            new ClusterProblem(ClusterProblem.ClusterUnknown, $"not checked on {it.Words}", "Ask again")),
+            new ClusterProblem(ClusterProblem.ClusterUnknown, $"not checked on {it.Words}", "Ask again")
+            {
+                Node = it.Node,
+            }),
     ];
 
     private CheckupQueries? Checkups { get; init; }

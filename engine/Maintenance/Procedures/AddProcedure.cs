@@ -45,7 +45,8 @@ internal sealed class AddProcedure(ProcedureRun run, HealthWaits health, Procedu
         }
         await run.Claimed(Name, node, async _ =>
         {
-            await new ReplicaSpreader(run, health).Spread(without: null);
+            await new BrokerCordon(run, health, steps, node).Lift();
+            await new ReplicaSpreader(run, health).Spread();
             return true;
         });
         await steps.ElectPreferredLeaders();
@@ -57,7 +58,7 @@ internal sealed class AddProcedure(ProcedureRun run, HealthWaits health, Procedu
         if (!await IsRunning(node, now))
         {
             // The quorum lists a stopped observer for a few seconds, so its command must run anyway.
-            await run.Control(NodeAction.Start, node, mayFail: now.Observer(node) is not null);
+            await run.Commands.Start(node, mayFail: now.Observer(node) is not null);
         }
         if (Listener is null && (now.IsBroker(node) || now.Voter(node) is null))
         {
@@ -74,10 +75,9 @@ internal sealed class AddProcedure(ProcedureRun run, HealthWaits health, Procedu
         return true;
     }
 
-    /// <summary>The quorum describes a voter that has just died like one that runs.</summary>
-    private async EngineTask<bool> IsRunning(int node, HealthCheck now) => now.Voter(node) is null
-        ? now.IsRunningBroker(node) && !now.Misses(node)
-        : (await run.Ask(() => VoterProbe.Run(run.Queries, except: -1))).Live.Contains(node);
+    private async EngineTask<bool> IsRunning(int node, HealthCheck now) =>
+        (now.IsBroker(node) || now.Voter(node) is not null)
+        && await run.Ask(() => NodeProbe.Running(run.Queries, now, [node])) is [_];
 
     private async EngineTask<bool> MayMove(int node)
     {

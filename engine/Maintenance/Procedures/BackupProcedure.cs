@@ -3,6 +3,8 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Maintenance.Health;
 using Testbed.Maintenance.Queries;
+using Testbed.Maintenance.Stops;
+using Testbed.Wire;
 
 namespace Testbed.Maintenance.Procedures;
 
@@ -19,6 +21,7 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
     public const string Unlisted = "the cluster does not answer, so make sure that you have named all nodes";
 
     private const string BackupName = "backup";
+    private const string BegunName = "restore-begun";
     private const long SilenceMs = 3_000;
 
     /// <summary>True if the operator confirms that a silent cluster is down, and not elsewhere.</summary>
@@ -31,18 +34,26 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
         if (await TryLook() is not { } first)
         {
             run.Note(Unlisted);
-            await Copy([.. nodes], down: nodes);
+            await StopAll([.. nodes], down: nodes, owed: []);
+            await Copy([.. nodes], started: [.. nodes], begun: null);
             return;
         }
         RequireAll(first, nodes);
-        await run.Claimed(Name, nodes[0], async _ =>
+        await run.Claimed(Name, nodes[0], async claim =>
         {
             var now = await health.Look();
             RequireAll(now, nodes);
 
             // A broker needs the quorum for a clean shutdown.
             List<int> ordered = [.. nodes.OrderBy(id => now.Voter(id) is not null)];
-            await Copy(ordered, down: ordered.FindAll(now.Misses));
+            var down = ordered.FindAll(now.Misses);
+            var owed = ordered.FindAll(
+                id => !down.Contains(id) || claim?.Inherited?.Nodes.Contains(id) == true);
+            await new HarmGate(run, health).RequireReturn(nodes, getsDirectories: copy == NodeAction.Restore);
+            await run.RequireClaim(claim, ClaimStep.Stopping, string.Join(',', owed));
+            var begun = await NoteRestore(nodes[0]);
+            await StopAll(ordered, down, owed);
+            await Copy(ordered, started: copy == NodeAction.Backup ? owed : ordered, begun);
             return true;
         });
     }
@@ -81,43 +92,87 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
         }
     }
 
-    private async EngineTask Copy(List<int> nodes, IReadOnlyList<int> down)
+    /// <summary>Writes a note that no backup has. It is gone afterwards, unless a node is not restored.</summary>
+    private async EngineTask<ClaimEntry?> NoteRestore(int node)
+    {
+        if (copy == NodeAction.Backup || run.Options.IsDryRun)
+        {
+            return null;
+        }
+        var note = new ClaimEntry(ClaimEntry.Nobody, BegunName, node, ClaimStep.Stopping)
+        {
+            Beat = 1 + run.Queries.Shard.Random(BegunName).Below(int.MaxValue),
+        };
+        await run.Until(ProcedureRun.StepMs, StopCause.Refused, "cannot note the restore", async () =>
+            await run.Claims.Write(note) is not ErrorCode.None and var error ? error.KafkaName() : null);
+        return note;
+    }
+
+    private async EngineTask StopAll(List<int> nodes, IReadOnlyList<int> down, List<int> owed)
     {
         foreach (var node in nodes)
         {
-            await run.Control(NodeAction.Stop, node, mayFail: down.Contains(node));
+            await run.Commands.Stop(node, owed.Contains(node), mayFail: down.Contains(node));
         }
         await run.Until(
             ProcedureRun.StepMs, StopCause.NotMissed, "check the command that stops a node", Answering);
+    }
+
+    private async EngineTask Copy(List<int> nodes, List<int> started, ClaimEntry? begun)
+    {
         try
         {
             foreach (var node in nodes)
             {
-                await run.Control(copy, node);
+                await run.Commands.Run(copy, node);
             }
-        }
-        catch (MaintenanceException error) when (copy == NodeAction.Backup)
-        {
-            await StartAll(nodes);
-            await health.UntilRestored();
-            throw new MaintenanceException(
-                error.Cause, $"the backup is incomplete, and the nodes run again: {error.Message}");
         }
         catch (MaintenanceException error)
         {
-            throw new MaintenanceException(
-                error.Cause, $"start no node until this command has restored all: {error.Message}");
+            var result = copy == NodeAction.Backup
+                ? "the backup is incomplete"
+                : "start no node until this command has restored all";
+            throw new MaintenanceException(error.Cause, $"{result}: {error.Message}");
         }
-        await StartAll(nodes);
+        await run.Commands.StartAll(Enumerable.Reverse(started));
+        if (nodes.Except(started).ToList() is [_, ..] left)
+        {
+            run.Note($"node {string.Join(", ", left)} was down before the backup, and is not started");
+            foreach (var node in started)
+            {
+                await health.UntilBack(node);
+            }
+            return;
+        }
+        await RequireRestored(begun);    // a mixture may never become healthy
         await health.UntilRestored();
+        await RequireRestored(begun);
         await ForgetCopiedClaims();
+    }
+
+    private async EngineTask RequireRestored(ClaimEntry? begun)
+    {
+        if (begun is null)
+        {
+            return;
+        }
+        await run.Until(run.Options.WaitMs, StopCause.NotReturned, "see the logs of the nodes", async () =>
+        {
+            var leader = (await health.LookOnce()).Quorum!.Leader;
+            return (await run.Claims.Read()).Contains(begun)
+                ? throw new MaintenanceException(
+                    StopCause.NotRestored,
+                    "the cluster has the metadata from before the restore, so a node has kept its directories, "
+                        + $"probably node {leader}. Check the paths in --restore, and run this again")
+                : null;
+        });
     }
 
     /// <summary>The restored metadata has the claim under which the backup was made.</summary>
     private async EngineTask ForgetCopiedClaims()
     {
         var entries = copy == NodeAction.Backup || run.IsPretending ? [] : await run.Ask(run.Claims.Read);
-        foreach (var entry in entries.Where(static it => it.Procedure == BackupName))
+        foreach (var entry in entries.Where(static it => it.Procedure is BackupName or BegunName))
         {
             await run.Claims.Remove(entry);
         }
@@ -126,12 +181,4 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
     private async EngineTask<string?> Answering() => (await run.Queries.Admin.DescribeCluster(SilenceMs)).IsOk
         ? "a broker still answers"
         : null;
-
-    private async EngineTask StartAll(List<int> nodes)
-    {
-        foreach (var node in Enumerable.Reverse(nodes))
-        {
-            await run.Control(NodeAction.Start, node);
-        }
-    }
 }

@@ -14,8 +14,8 @@ internal sealed class DiskProcedure(ProcedureRun run, HealthWaits health, Proced
 {
     public const string Name = "replace-disk";
 
-    private const int NamesMax = 5;
 
+    private readonly HarmGate _gate = new(run, health);
     private bool _hasLastCopy;    // at the latest look after the stop
 
     /// <summary>
@@ -25,15 +25,14 @@ internal sealed class DiskProcedure(ProcedureRun run, HealthWaits health, Proced
 
     public async EngineTask Run(int node)
     {
-        var first = await health.LookAtAll();
+        var first = await health.LookAtAll(mayBeSilent: node);
         await run.Claimed(Name, node, async claim =>
         {
             var now = await health.Look();
-            var listener = claim?.Inherited?.Listener ?? await ListenerOf(node, now);
-            if (claim?.Inherited is { Step: ClaimStep.Starting } && !IsComplete(now, node, listener))
+            var listener = claim?.Inherited?.Detail ?? await ListenerOf(node, now);
+            if (claim?.Inherited is { Step: ClaimStep.Starting } && LacksOnlyVote(now, node, listener))
             {
                 run.Note($"an interrupted run has already replaced the disk of node {node}");
-                await run.Control(NodeAction.Start, node, mayFail: true);
             }
             else
             {
@@ -49,9 +48,14 @@ internal sealed class DiskProcedure(ProcedureRun run, HealthWaits health, Proced
         await steps.ForgetFinished();
     }
 
-    private static bool IsComplete(HealthCheck now, int node, string? listener) =>
-        !now.Misses(node) && !now.Problems.Exists(it => it.IsDown && it.Node == node)
-        && (listener is null || now.Voter(node) is not null);
+    /// <summary>
+    /// Only a running node shows that its disk is the new one. If it is down or its disk has failed, the note
+    /// may be that of an earlier disk.
+    /// </summary>
+    private static bool LacksOnlyVote(HealthCheck now, int node, string? listener) =>
+        listener is not null && now.Observer(node) is { } observer
+        && now.Voter(node)?.Directory != observer.Directory
+        && !now.Problems.Exists(it => it.Node == node && it.Kind != ClusterProblem.VoterReplaced);
 
     /// <summary>Returns the listener of a voter of a dynamic quorum; otherwise null.</summary>
     private async EngineTask<string?> ListenerOf(int node, HealthCheck now)
@@ -68,9 +72,12 @@ internal sealed class DiskProcedure(ProcedureRun run, HealthWaits health, Proced
 
     private async EngineTask Check(int node, HealthCheck now, bool isContinued)
     {
-        RequireCopies(await run.Ask(() => IsrSurvey.Run(run.Queries)), node);
+        await _gate.RequireCopies(node);
         HealthWaits.RequireOthersRunning(now, node);
-        HealthWaits.RequireMember(now, node);
+        if (!isContinued)
+        {
+            HealthWaits.RequireMember(now, node);
+        }
         if (now.Voter(node) is not null && now.Quorum!.Voters.Count < 3)
         {
             throw new MaintenanceException(
@@ -84,13 +91,10 @@ internal sealed class DiskProcedure(ProcedureRun run, HealthWaits health, Proced
         }
         RequireOtherController(node, now, settings);
 
-        // The new disk is the remedy for a problem of the node's directories.
-        var blocked = (await health.RestartObstacles(mayBeSilent: node))
-            .FindAll(it => !it.IsOfDirectories && (it.Node == node || it.Peer == node));
-        if (HealthWaits.WordsOf(blocked) is { } words)
+        await _gate.RequireReturn([node], getsDirectories: true);
+        if (!run.Options.IsDryRun)
         {
-            throw new MaintenanceException(
-                StopCause.NotHealthy, $"node {node} could not return after its stop: {words}");
+            await _gate.VerifyCopies(node);
         }
         await run.Until(run.Options.WaitMs, StopCause.NotHealthy, $"node {node} may not stop", async () =>
             HealthWaits.WordsOf((await steps.CheckStop(node, triesRestarts: false, broken: [])).Obstacles));
@@ -98,9 +102,10 @@ internal sealed class DiskProcedure(ProcedureRun run, HealthWaits health, Proced
 
     private async EngineTask Replace(int node, ClusterClaim? claim, string? listener)
     {
-        var wasStopped = claim?.Inherited?.Step == ClaimStep.Stopped && (await health.Look()).Misses(node);
+        var isDown = (await health.Look()).Misses(node);
+        var wasStopped = isDown && claim?.Inherited?.Step is ClaimStep.Stopped or ClaimStep.Starting;
         await run.RequireClaim(claim, wasStopped ? ClaimStep.Stopped : ClaimStep.Stopping, listener);
-        await run.Control(NodeAction.Stop, node, mayFail: wasStopped);
+        await run.Commands.Stop(node, isOwed: !isDown, mayFail: wasStopped);
         try
         {
             await run.RequireClaim(claim, ClaimStep.Stopped);
@@ -113,16 +118,15 @@ internal sealed class DiskProcedure(ProcedureRun run, HealthWaits health, Proced
         {
             throw new MaintenanceException(
                 _hasLastCopy ? StopCause.LastCopy : error.Cause,
-                $"node {node} is stopped, and its disk is untouched. Start it again. "
-                    + $"The reason: {error.Message}");
+                $"the disk of node {node} is untouched, because {error.Message}");
         }
         run.Note($"if the disk has __cluster_metadata-0, all log directories of node {node} must be emptied; "
             + "other nodes have their data");
-        await run.Control(NodeAction.ReplaceDisk, node);
+        await run.Commands.Run(NodeAction.ReplaceDisk, node);
 
         // Without this note, the next run would only replace the disk once more.
         _ = claim is null || await claim.Note(ClaimStep.Starting);
-        await run.Control(NodeAction.Start, node);
+        await run.Commands.Start(node);
     }
 
     /// <summary>
@@ -137,41 +141,18 @@ internal sealed class DiskProcedure(ProcedureRun run, HealthWaits health, Proced
             return $"controller {silent} does not keep up";
         }
         var survey = await IsrSurvey.Run(run.Queries);
-        var lastCopies = LastCopies(survey, node);
+        var lastCopies = _gate.LastCopies(survey, node);
         _hasLastCopy = lastCopies is not null;
         return survey.Listed.Contains(node) ? $"broker {node} is not fenced yet" : lastCopies;
-    }
-
-    private static string? LastCopies(IsrSurvey survey, int node)
-    {
-        // A broker that is down has left the ISR, so this looks for another member.
-        var names = survey.Partitions
-            .Where(it => it.Value.Replicas.Contains(node))
-            .Where(it => it.Value.SurelyInSync.TrueForAll(id => id == node))
-            .Select(static it => $"{it.Key}")
-            .ToList();
-        return names.Count == 0
-            ? null
-            : $"no other broker has all records of {HealthRules.Named(names, NamesMax)}. Start their other "
-                + "brokers, or give them one with testbed reassign-partitions";
-    }
-
-    private static void RequireCopies(IsrSurvey survey, int node)
-    {
-        if (LastCopies(survey, node) is { } words)
-        {
-            throw new MaintenanceException(StopCause.LastCopy, words);
-        }
     }
 
     /// <summary>Only a running broker shows its settings.</summary>
     private async EngineTask<ILookup<string, string?>> SettingsOf(int node, HealthCheck now)
     {
-        var described = !now.IsRunningBroker(node) ? [] : await run.Ask(async () => run.Queries.Require(
-            await run.Queries.Admin.DescribeConfigs(
-                ConfigResourceKind.Broker, [$"{node}"], ClusterQueries.TimeoutMs)));
-        return described.SelectMany(static it => it.Entries)
-            .ToLookup(static it => it.Name, static it => it.Value, StringComparer.Ordinal);
+        var settings = now.IsRunningBroker(node) && !now.Misses(node)
+            ? await run.Ask(() => run.Queries.SettingsOf(node))
+            : [];
+        return settings.ToLookup(static it => it.Name, static it => it.Value, StringComparer.Ordinal);
     }
 
     /// <summary>

@@ -62,7 +62,8 @@ internal sealed class HealthWaits(ProcedureRun run)
     /// The first look of each procedure. A check of the partitions proves nothing if ACLs hide some, and only
     /// a user who may see all names learns that one is free.
     /// </summary>
-    public async EngineTask<HealthCheck> LookAtAll()
+    /// <param name="mayBeSilent">A sick node that the procedure is to replace.</param>
+    public async EngineTask<HealthCheck> LookAtAll(int mayBeSilent = -1)
     {
         var free = $"no-such-topic-{Queries.Shard.Random("free-topic").Below(int.MaxValue)}";
         var described = await run.Ask(async () =>
@@ -72,8 +73,8 @@ internal sealed class HealthWaits(ProcedureRun run)
             throw new MaintenanceException(
                 StopCause.Unknown, "this user may not see all of the cluster. Use a super user");
         }
-        var health =
-            await run.Ask(async () => Without(await HealthCheck.Run(Queries), static it => it.IsUnknown));
+        var health = await run.Ask(
+            async () => Without(await HealthCheck.Run(Queries), it => it.IsUnknown && it.Node != mayBeSilent));
 
         // A problem of the object store counts only if it begins later, as with wrong new keys.
         _storeKinds = [.. health.Problems.Select(static it => it.Kind).Where(HealthRules.IsOfStore)];
@@ -81,11 +82,11 @@ internal sealed class HealthWaits(ProcedureRun run)
     }
 
     /// <summary>Returns what would keep the running nodes from restarting.</summary>
-    public async EngineTask<List<ClusterProblem>> RestartObstacles(int mayBeSilent) =>
+    public async EngineTask<List<ClusterProblem>> RestartObstacles(IReadOnlyList<int> mayBeSilent) =>
         !TriesRestarts ? [] : await run.Ask(async () =>
         {
             var health = await (await LookOnce()).WithRestarts();
-            return WordsOf(health.Unanswered.FindAll(it => it.Node != mayBeSilent)) is { } words
+            return WordsOf(health.Unanswered.FindAll(it => !mayBeSilent.Contains(it.Node ?? -1))) is { } words
                 ? throw new MaintenanceException(StopCause.Unknown, words)
                 : health.Problems.FindAll(static it => it.Kind == NodeTrouble.RestartBlocked);
         });

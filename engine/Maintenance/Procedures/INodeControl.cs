@@ -6,9 +6,10 @@ namespace Testbed.Maintenance.Procedures;
 internal interface INodeControl
 {
     /// <summary>
-    /// Returns null if the action has succeeded, and otherwise a sentence about its failure.
+    /// Returns null if the action has succeeded, and otherwise a sentence about its failure. An action that
+    /// passes its limit is ended, and fails.
     /// </summary>
-    EngineOp<string?> Run(NodeAction action, int node);
+    EngineOp<string?> Run(NodeAction action, int node, long? limitMs);
 }
 
 /// <summary>The things that only the operator can do to a node.</summary>

@@ -21,6 +21,7 @@ internal sealed class ProcedureRun(
 
     private readonly Prng _random = queries.Shard.Random("maintenance");
     private readonly SortedSet<string> _notes = new(StringComparer.Ordinal);
+    private NodeCommands? _commands;
 
     public ClusterQueries Queries => queries;
 
@@ -29,6 +30,8 @@ internal sealed class ProcedureRun(
     public ProcedureOptions Options => options;
 
     public ClaimStore Claims { get; } = new(queries);
+
+    public NodeCommands Commands => _commands ??= new(this, nodes);
 
     /// <summary>Whether a dry run has left out an action.</summary>
     public bool IsPretending { get; private set; }
@@ -48,30 +51,6 @@ internal sealed class ProcedureRun(
         {
             watcher.OnNote(words);
         }
-    }
-
-    /// <summary>Runs the operator's command. Returns false if it has failed, and was allowed to.</summary>
-    public async EngineTask<bool> Control(NodeAction action, int node, bool mayFail = false)
-    {
-        var words = action switch
-        {
-            NodeAction.Stop => $"stop node {node}",
-            NodeAction.Upgrade => $"upgrade node {node}",
-            NodeAction.ReplaceDisk => $"replace the disk of node {node}",
-            NodeAction.Backup => $"back up node {node}",
-            NodeAction.Restore => $"restore node {node}",
-            _ => $"start node {node}",
-        };
-        if (!Announce(words) || await nodes.Run(action, node) is not { } failure)
-        {
-            return true;
-        }
-        if (!mayFail)
-        {
-            throw new MaintenanceException(StopCause.CommandFailed, failure);
-        }
-        Note($"{failure}. An interrupted run has probably done that already");
-        return false;
     }
 
     /// <summary>Repeats a look until it finds nothing. A look that gets no answer counts as a lack.</summary>
@@ -144,27 +123,24 @@ internal sealed class ProcedureRun(
             var limitMs = long.Max(options.WaitMs, StepMs);
             await Until(
                 limitMs, StopCause.Busy, "stopped before its turn", () => claim.TryTake(owner, _random));
-            if (claim.IsDenied)
-            {
-                Note("this user may not alter quotas, so make sure that no other procedure runs meanwhile");
-            }
             var result = await work(claim);
             await claim.End(isFinished: true);
             return result;
         }
         catch (MaintenanceException)
         {
+            await Commands.StartOwed();
             await claim.End(isFinished: false);
             throw;
         }
     }
 
     /// <summary>Stores the step, and makes sure that no other procedure has taken over.</summary>
-    public EngineTask RequireClaim(ClusterClaim? claim, ClaimStep step, string? listener = null) => Until(
+    public EngineTask RequireClaim(ClusterClaim? claim, ClaimStep step, string? detail = null) => Until(
         ClaimStore.LeaseMs,
         StopCause.Busy,
         "stopped, because another procedure may have taken over. Run this one again",
-        async () => claim is null || (await claim.Note(step, listener) && claim.IsSafe)
+        async () => claim is null || (await claim.Note(step, detail) && claim.IsSafe)
             ? null
             : "the cluster does not confirm the claim");
 

@@ -116,22 +116,17 @@ internal sealed class ProcedureSteps(ProcedureRun run, HealthWaits health)
     /// <summary>Forgets the steps of interrupted runs whose nodes the operator has brought back.</summary>
     public async EngineTask ForgetFinished()
     {
-        if (run.Options.IsDryRun)
+        if (!run.Options.IsDryRun)
         {
-            return;
-        }
-        var entries = await run.Ask(run.Claims.Read);
-        foreach (var entry in entries.Where(static it => it.Owner == ClaimEntry.Nobody))
-        {
-            var now = await health.Look();
-            if (!now.Misses(entry.Node) && (entry.Listener is null || now.Voter(entry.Node) is not null))
+            await run.Ask(async () =>
             {
-                await run.Claims.Remove(entry);
-            }
+                await run.Claims.ForgetEnded();
+                return true;
+            });
         }
     }
 
-    private async EngineTask Change(string action, Func<EngineTask<string?>> attempt)
+    public async EngineTask Change(string action, Func<EngineTask<string?>> attempt)
     {
         if (run.Announce(action))
         {

@@ -23,30 +23,49 @@ internal sealed class Procedures
         _steps = new ProcedureSteps(_run, _health);
     }
 
-    /// <summary>Waits until the cluster has no problem that would hold up a procedure.</summary>
+    /// <summary>
+    /// Waits until the cluster has no problem that would hold up a procedure, and tidies up after ended ones.
+    /// </summary>
     public async EngineTask Wait()
     {
         await _health.LookAtAll();
         await _health.UntilHealthy([], triesRestarts: false);
+        if (!_run.Options.IsDryRun && await _run.Ask(_run.Claims.FindLiving) is null)
+        {
+            await _steps.ForgetFinished();
+            await new ReplicaSpreader(_run, _health).ForgetThrottles();
+        }
     }
 
     public EngineTask Restart(IReadOnlyList<int> nodes, bool upgrades, KafkaLimits? kafka) =>
-        new RestartProcedure(_run, _health, _steps) { Upgrades = upgrades, Kafka = kafka }.Run(nodes);
+        Follow(new RestartProcedure(_run, _health, _steps) { Upgrades = upgrades, Kafka = kafka }.Run(nodes));
 
     /// <inheritdoc cref="AddProcedure"/>
-    public EngineTask Add(int node, Listener? listener, bool onlyJoins) =>
-        new AddProcedure(_run, _health, _steps) { Listener = listener, OnlyJoins = onlyJoins }.Run(node);
+    public EngineTask Add(int node, Listener? listener, bool onlyJoins) => Follow(
+        new AddProcedure(_run, _health, _steps) { Listener = listener, OnlyJoins = onlyJoins }.Run(node));
 
-    public EngineTask Drain(int node) => new RemoveProcedure(_run, _health, _steps).Drain(node);
+    public EngineTask Drain(int node) => Follow(new RemoveProcedure(_run, _health, _steps).Drain(node));
 
-    public EngineTask Remove(int node) => new RemoveProcedure(_run, _health, _steps).Run(node);
+    public EngineTask Remove(int node) => Follow(new RemoveProcedure(_run, _health, _steps).Run(node));
 
     public EngineTask ReplaceDisk(int node, bool knowsClusterId) =>
-        new DiskProcedure(_run, _health, _steps) { KnowsClusterId = knowsClusterId }.Run(node);
+        Follow(new DiskProcedure(_run, _health, _steps) { KnowsClusterId = knowsClusterId }.Run(node));
 
-    public EngineTask Backup(IReadOnlyList<int> nodes) =>
-        new BackupProcedure(_run, _health, NodeAction.Backup) { MayBeDown = true }.Run(nodes);
+    public EngineTask Backup(IReadOnlyList<int> nodes, bool isDown) =>
+        Follow(new BackupProcedure(_run, _health, NodeAction.Backup) { MayBeDown = isDown }.Run(nodes));
 
     public EngineTask Restore(IReadOnlyList<int> nodes, bool isDown) =>
-        new BackupProcedure(_run, _health, NodeAction.Restore) { MayBeDown = isDown }.Run(nodes);
+        Follow(new BackupProcedure(_run, _health, NodeAction.Restore) { MayBeDown = isDown }.Run(nodes));
+
+    private async EngineTask Follow(EngineTask procedure)
+    {
+        try
+        {
+            await procedure;
+        }
+        catch (MaintenanceException error)
+        {
+            throw await _run.Commands.WithState(error);
+        }
+    }
 }

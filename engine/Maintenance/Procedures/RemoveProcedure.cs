@@ -19,17 +19,23 @@ internal sealed class RemoveProcedure(ProcedureRun run, HealthWaits health, Proc
 
     public async EngineTask Drain(int node)
     {
-        HealthWaits.RequireMember(await health.LookAtAll(), node);
+        HealthWaits.RequireMember(await health.LookAtAll(mayBeSilent: node), node);
         await run.Claimed(DrainName, node, async _ =>
         {
-            await DrainClaimed(node);
+            if ((await health.Look()).IsBroker(node))
+            {
+                await RequireTargets(node);
+                await _spreader.RequirePlan(node);
+                await new BrokerCordon(run, health, steps, node).Set();
+                await _spreader.Drain(node);
+            }
             return true;
         });
     }
 
     public async EngineTask Run(int node)
     {
-        var first = await health.LookAtAll();
+        var first = await health.LookAtAll(mayBeSilent: node);
         if (!first.IsMember(node) && !(await run.Unfinished(Name)).Contains(node))
         {
             throw new MaintenanceException(
@@ -50,6 +56,7 @@ internal sealed class RemoveProcedure(ProcedureRun run, HealthWaits health, Proc
         if (now.IsBroker(node))
         {
             await DrainClaimed(node);
+            await new BrokerCordon(run, health, steps, node).Lift();    // a later broker may get this id
         }
         await RemoveVoter(node, claim);
         await Stop(node, claim);
@@ -62,6 +69,7 @@ internal sealed class RemoveProcedure(ProcedureRun run, HealthWaits health, Proc
             await Unregister(node);
         }
         await DrainLateReplicas(node);
+        run.Commands.Release(node);
 
         // Only the claim tells a later run that the missing node is this procedure's work.
         var broken = (await health.Look()).NodesWith(static it => it.NeedsRestart);
@@ -70,6 +78,12 @@ internal sealed class RemoveProcedure(ProcedureRun run, HealthWaits health, Proc
     }
 
     private async EngineTask DrainClaimed(int node)
+    {
+        await RequireTargets(node);
+        await _spreader.Drain(node);
+    }
+
+    private async EngineTask RequireTargets(int node)
     {
         var now = await health.Look();
         HealthWaits.RequireOthersRunning(now, node);
@@ -82,7 +96,6 @@ internal sealed class RemoveProcedure(ProcedureRun run, HealthWaits health, Proc
         {
             throw new MaintenanceException(StopCause.TooFewBrokers, "no other broker is running");
         }
-        await _spreader.Drain(node);
     }
 
     /// <summary>The other voters may have to elect a leader, for which they open new connections.</summary>
@@ -94,7 +107,7 @@ internal sealed class RemoveProcedure(ProcedureRun run, HealthWaits health, Proc
             throw new MaintenanceException(
                 StopCause.TooFewVoters, $"node {node} is the only voter. Add another controller first");
         }
-        var blocked = (await health.RestartObstacles(mayBeSilent: node)).FindAll(it =>
+        var blocked = (await health.RestartObstacles(mayBeSilent: [node])).FindAll(it =>
             it.Peer is { } peer && now.Voter(peer) is not null && peer != node && it.Node != node);
         if (HealthWaits.WordsOf(blocked) is { } words)
         {
@@ -152,7 +165,8 @@ internal sealed class RemoveProcedure(ProcedureRun run, HealthWaits health, Proc
                 : HealthWaits.WordsOf(verdict.Obstacles);
         });
         await run.RequireClaim(claim, ClaimStep.Stopping);
-        await run.Control(NodeAction.Stop, node, mayFail: wasStopping && (await health.Look()).Misses(node));
+        var isDown = (await health.Look()).Misses(node);
+        await run.Commands.Stop(node, isOwed: !isDown, mayFail: wasStopping && isDown);
     }
 
     private async EngineTask Unregister(int node)
@@ -183,7 +197,7 @@ internal sealed class RemoveProcedure(ProcedureRun run, HealthWaits health, Proc
                 throw new MaintenanceException(
                     error.Cause,
                     $"broker {node} got a replica while it was stopping, and {error.Message}. Keep its disk, "
-                        + "start it, and run this again");
+                        + "and run this again while it runs");
             }
         }
     }

@@ -4,6 +4,7 @@ using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Maintenance.Health;
 using Testbed.Maintenance.Moves;
+using Testbed.Maintenance.Planning;
 using Testbed.Maintenance.Queries;
 using Testbed.Maintenance.Stops;
 using Testbed.Wire;
@@ -20,7 +21,8 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
 
     private const long PollMs = 500;
 
-    private readonly ReassignmentThrottles _throttles = new(run.Queries);
+    private readonly TemporaryThrottles _throttles = new(run.Queries, run.Options.ThrottleBytesPerSecond);
+    private readonly SortedSet<TopicPartition> _begun = [];
 
     private ClusterQueries Queries => run.Queries;
 
@@ -29,7 +31,7 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
     {
         for (var round = 0; round < RoundsMax; round++)
         {
-            await Spread(without: broker);
+            await Move(without: broker);
             if (run.Options.IsDryRun || !await MayHaveReplicas(broker))
             {
                 return;
@@ -51,48 +53,90 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
     public async EngineTask<bool> MayHaveReplicas(int broker) => (await run.Ask(() => IsrSurvey.Run(Queries)))
         .Partitions.Values.Any(it => it.Replicas.Contains(broker));
 
-    public async EngineTask Spread(int? without)
+    /// <summary>Throws if the broker cannot be emptied. It changes nothing.</summary>
+    public async EngineTask RequirePlan(int broker)
     {
-        await ReplaceThrottles();
-        for (var round = 1; !await TryMove(without, isFirst: round == 1); round++)
+        await AwaitMoves(except: broker);
+        var survey = await run.Ask(() => LayoutSurvey.Ask(Queries, GoalOf(broker)));
+        Plan(await health.Look(), survey, broker);
+    }
+
+    public EngineTask Spread() => Move(without: null);
+
+    /// <summary>Puts back the operator's throttles after an interrupted run, once its moves have ended.</summary>
+    public async EngineTask ForgetThrottles()
+    {
+        if (await run.Ask(_throttles.Replaced) is [_, ..] && await Moves() is [])
         {
-            if (round == RoundsMax)
-            {
-                throw new MaintenanceException(
-                    StopCause.MovesStuck, "somebody else keeps moving replicas. Run this again afterwards");
-            }
-            await Queries.Shard.Delay(PollMs);
+            await PutBackThrottles();
         }
+    }
+
+    private async EngineTask Move(int? without)
+    {
+        try
+        {
+            await TakeOverThrottles();
+            for (var round = 1; !await TryMove(without, isFirst: round == 1); round++)
+            {
+                if (round == RoundsMax)
+                {
+                    throw new MaintenanceException(
+                        StopCause.MovesStuck, "somebody else keeps moving replicas. Run this again afterwards");
+                }
+                await Queries.Shard.Delay(PollMs);
+            }
+        }
+        catch (MaintenanceException) when (_begun.Count > 0)
+        {
+            await GiveUp();
+            throw;
+        }
+        _begun.Clear();
         if (!run.Options.IsDryRun)
         {
             // An interrupted run may have left its throttles although nothing is left to move.
-            await run.Until(
-                ProcedureRun.StepMs, StopCause.Refused, "cannot remove the throttles", Unthrottle);
+            await PutBackThrottles();
+        }
+    }
+
+    /// <summary>Cancels this run's moves, which would otherwise go on without a throttle.</summary>
+    private async EngineTask GiveUp()
+    {
+        try
+        {
+            var open = (await Moves()).Select(static it => it.Partition).Where(_begun.Contains);
+            var targets = new Targets(open.ToDictionary(static it => it, static _ => (IReadOnlyList<int>?)null));
+            if (targets.Count > 0 && run.Announce($"cancel the moves of {targets.Count} partitions"))
+            {
+                Queries.Require(await Queries.Admin.Partitions.Reassign(targets, ClusterQueries.ChangeTimeoutMs));
+            }
+            await PutBackThrottles();
+        }
+        catch (MaintenanceException error)
+        {
+            run.Note($"moves and their throttles may remain until you run this again: {error.Message}");
         }
     }
 
     /// <summary>The moves of an interrupted run would otherwise keep that run's rate.</summary>
-    private async EngineTask ReplaceThrottles()
-    {
-        var rate = run.Options.ThrottleBytesPerSecond;
-        foreach (var broker in (await health.Look()).Running.Select(static it => it.Id.Value))
+    private EngineTask TakeOverThrottles() =>
+        run.Until(ProcedureRun.StepMs, StopCause.Refused, "cannot throttle", async () =>
         {
-            if (await _throttles.OtherRates(broker, rate) is not [_, ..] others)
+            if (!run.Options.IsDryRun && await _throttles.Replaced() is [_, ..] notes)
             {
-                continue;
+                var answering = Answering(await health.LookOnce());
+                await _throttles.SetRates(notes.Select(static it => it.Broker).Intersect(answering));
             }
-            run.Note($"broker {broker} has {string.Join(" and ", others)}. This procedure throttles to "
-                + $"{rate} instead, and leaves no throttle behind");
-            if (!run.Options.IsDryRun)
-            {
-                await run.Until(ProcedureRun.StepMs, StopCause.Refused, "cannot throttle", async () =>
-                {
-                    await _throttles.SetRates([broker], rate);
-                    return null;
-                });
-            }
-        }
-    }
+            return null;
+        });
+
+    private EngineTask PutBackThrottles() =>
+        run.Until(ProcedureRun.StepMs, StopCause.Refused, "cannot put back the throttles", async () =>
+        {
+            await _throttles.PutBack(await health.LookOnce());
+            return null;
+        });
 
     /// <summary>
     /// Returns false if a new plan is needed. A broker may list the old and the new replicas of a move that
@@ -102,10 +146,11 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
     {
         await AwaitMoves(except: without);
         var now = await health.Look();
+        var survey = await run.Ask(() => LayoutSurvey.Ask(Queries, GoalOf(without)));
         Targets targets;
         try
         {
-            targets = Plan(now, without);
+            targets = Plan(now, survey, without);
         }
         catch (MaintenanceException) when (isFirst)
         {
@@ -122,7 +167,7 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
         var isOutdated = false;
         await run.Until(ProcedureRun.StepMs, StopCause.Refused, "cannot move the replicas", async () =>
         {
-            var refused = await Begin(now, targets);
+            var refused = await Begin(survey.WithoutMoves(), targets);
             isOutdated = refused.RemoveAll(static it => it.Error == ErrorCode.InvalidReplicationFactor) > 0;
             return refused is [var first, ..]
                 ? $"{first.Partition}: {Queries.WordsOf(first.Error, first.Message)}"
@@ -132,72 +177,60 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
         return !isOutdated;
     }
 
-    private static SortedDictionary<int, string> RacksOf(List<BrokerDescription> brokers)
-    {
-        if (brokers.Exists(static it => it.Rack is not null)
-            && brokers.Find(static it => it.Rack is null) is { } without)
-        {
-            throw new MaintenanceException(
-                StopCause.MixedRacks, $"broker {without.Id} has no rack, but others have. Set broker.rack");
-        }
-        var racks = new SortedDictionary<int, string>();
-        brokers.ForEach(it => racks[it.Id.Value] = it.Rack ?? $"{it.Id}");
-        return racks;
-    }
+    private static IEnumerable<int> Answering(HealthCheck now) =>
+        now.Running.Select(static it => it.Id.Value).Where(id => !now.Misses(id));
 
-    private static IEnumerable<(TopicPartition Name, PartitionDescription Now)> AllOf(HealthCheck now) =>
-        from topic in now.Topics
-        from partition in topic.Partitions
-        select (new TopicPartition(topic.Name, partition.Index), partition);
+    private BalanceGoal GoalOf(int? without) => new()
+    {
+        Drains = without is { } broker ? [new(broker)] : [],
+        IsByCount = without is null,
+        IgnoresRacks = run.Options.IgnoresRacks,
+    };
 
     /// <summary>Returns the new replicas of the partitions that change.</summary>
-    private Targets Plan(HealthCheck now, int? without)
+    private Targets Plan(HealthCheck now, LayoutSurvey survey, int? without)
     {
-        var brokers = now.Running.Where(it => it.Id.Value != without).ToList();
-        var partitions = AllOf(now).ToList();
-        var current = partitions.ConvertAll(
-            static it => (IReadOnlyList<int>)[.. it.Now.Replicas.Except(it.Now.Adding)]);
-        if (current.FindIndex(it => it.Count > brokers.Count) is >= 0 and var wide)
-        {
-            var cause = now.Brokers.Count(it => it.Id.Value != without) >= current[wide].Count
-                ? StopCause.OtherNodeDown
-                : StopCause.TooFewBrokers;
-            throw new MaintenanceException(
-                cause,
-                $"{partitions[wide].Name} has {current[wide].Count} replicas, but only {brokers.Count} "
-                    + "brokers can take them. Add a broker, or first lower its number of replicas");
-        }
-        var planned = current.Count == 0 ? [] : ReplicaPlanner.Plan(current, RacksOf(brokers));
+        var (goal, targets) = (GoalOf(without), new Targets());
+        var layout = survey.WithoutMoves().Layout(goal);
+
+        // A move between the directories of a broker is no obstacle.
+        layout = layout with { Partitions = [.. layout.Partitions.Select(it => it with { IsMoving = false })] };
+        var planned = layout.Brokers.Any(it => it.Id == (without ?? it.Id))
+            ? ReplicaPlanner.Plan(layout, goal).After
+            : [];
         var full = now.NodesWith(static it => it.LacksRoom);
-        var targets = new Targets();
-        foreach (var ((name, partition), replicas) in partitions.Zip(planned))
+        foreach (var partition in planned)
         {
+            List<int> replicas = [.. partition.Replicas.Select(static it => it.Broker)];
+            if (replicas.SequenceEqual(survey.Partitions[partition.Name].Replicas))
+            {
+                continue;
+            }
+
             // A move ends only when all its targets are in sync, also those that it keeps.
             if (full.FindIndex(replicas.Contains) is >= 0 and var index)
             {
                 run.Note($"broker {full[index]} is full, so the partitions that it keeps do not move. "
                     + "Run this again when it has room");
             }
-            else if (!replicas.SequenceEqual(partition.Replicas))
+            else
             {
-                targets[name] = replicas;
+                targets[partition.Name] = replicas;
             }
         }
         return targets;
     }
 
     /// <summary>Returns the refused moves.</summary>
-    private async EngineTask<List<PartitionOutcome>> Begin(HealthCheck planned, Targets targets)
+    private async EngineTask<List<PartitionOutcome>> Begin(LayoutSurvey before, Targets targets)
     {
         var moves =
-            from it in AllOf(planned)
-            let target = targets.GetValueOrDefault(it.Name)
-            where target is not null
-            let present = it.Now.Replicas.Except(it.Now.Adding).ToList()
+            from it in targets
+            let present = before.Partitions[it.Key].Replicas
             select new ReassignmentDescription(
-                it.Name, [.. present.Union(target)], [.. target.Except(present)], []);
-        var running = (await health.LookOnce()).Running.Select(static it => it.Id.Value);
-        await _throttles.Set([.. moves], running, run.Options.ThrottleBytesPerSecond);
+                it.Key, [.. present.Union(it.Value)], [.. it.Value.Except(present)], []);
+        _begun.UnionWith(targets.Keys);
+        await _throttles.Set(moves, Answering(await health.LookOnce()));
         var admin = Queries.Admin.Partitions;
         var result = await admin.Reassign(targets, ClusterQueries.ChangeTimeoutMs, mayChangeFactor: false);
         if (result.Error == ErrorCode.UnsupportedVersion)
@@ -219,9 +252,7 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
         var movingAt = Queries.Shard.Now;
         while (!run.Options.IsDryRun)
         {
-            var all = await run.Ask(async () =>
-                Queries.Require(await Queries.Admin.Partitions.ListReassignments(ClusterQueries.TimeoutMs)));
-            var targets = all.Select(static it => it.Replicas.Except(it.Removing).ToList())
+            var targets = (await Moves()).Select(static it => it.Replicas.Except(it.Removing).ToList())
                 .Where(it => !it.Contains(except ?? -1)).ToList();
             if (targets.Count == 0)
             {
@@ -241,13 +272,6 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
         }
     }
 
-    private async EngineTask<string?> Unthrottle()
-    {
-        var now = await health.LookOnce();
-        var configs = await Queries.Configs(now.Topics.Select(static it => it.Name));
-        await _throttles.Remove(
-            now.Running.Select(static it => it.Id.Value),
-            configs.Where(ReassignmentThrottles.AreSet).Select(static it => it.Name));
-        return null;
-    }
+    private EngineTask<IReadOnlyList<ReassignmentDescription>> Moves() => run.Ask(async () =>
+        Queries.Require(await Queries.Admin.Partitions.ListReassignments(ClusterQueries.TimeoutMs)));
 }

@@ -116,13 +116,13 @@ internal sealed class RestartProcedure(ProcedureRun run, HealthWaits health, Pro
     private async EngineTask Restart(int node, ClusterClaim? claim, bool mayBeStopped)
     {
         await run.RequireClaim(claim, ClaimStep.Stopping);
-        await run.Control(NodeAction.Stop, node, mayFail: mayBeStopped);
+        await run.Commands.Stop(node, isOwed: true, mayFail: mayBeStopped);
         await health.UntilMissed(node);
         if (Upgrades)
         {
-            await run.Control(NodeAction.Upgrade, node);
+            await run.Commands.Run(NodeAction.Upgrade, node);
         }
-        await run.Control(NodeAction.Start, node);
+        await run.Commands.Start(node);
         await health.UntilBack(node);
     }
 }

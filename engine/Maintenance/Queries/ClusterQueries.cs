@@ -55,6 +55,26 @@ internal sealed class ClusterQueries(ClusterClient client)
             ? Require(await Admin.DescribeConfigs(ConfigResourceKind.Topic, names, TimeoutMs))
             : [];
 
+    /// <summary>Returns a running broker's settings, which only the broker itself can tell.</summary>
+    public async EngineTask<IReadOnlyList<DescribedConfig>> SettingsOf(int broker) =>
+    [
+        .. Require(await Admin.DescribeConfigs(ConfigResourceKind.Broker, [$"{broker}"], TimeoutMs))
+            .SelectMany(static it => it.Entries),
+    ];
+
+    /// <summary>Changes settings. A topic may have been deleted meanwhile.</summary>
+    public async EngineTask Alter(ConfigResourceKind kind, string name, IReadOnlyList<AlterConfigOp> changes)
+    {
+        var outcome = Require(await Admin.AlterConfigs(kind, name, changes, ChangeTimeoutMs));
+        if (outcome.Error is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition))
+        {
+            throw new MaintenanceException(
+                StopCause.Refused,
+                $"{changes[0].Name} of {(kind == ConfigResourceKind.Topic ? "topic" : "broker")} {name} "
+                    + $"cannot be changed: {WordsOf(outcome.Error, outcome.Message)}");
+        }
+    }
+
     /// <summary>Starts a question for each item at once. The question must not throw.</summary>
     public static async EngineTask<List<TResult>> AskEach<TItem, TResult>(
         IEnumerable<TItem> items, Func<TItem, EngineTask<TResult>> ask)

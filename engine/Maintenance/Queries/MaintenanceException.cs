@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 
 namespace Testbed.Maintenance.Queries;
 
@@ -6,4 +7,7 @@ namespace Testbed.Maintenance.Queries;
 internal sealed class MaintenanceException(StopCause cause, string message) : Exception(message)
 {
     public StopCause Cause => cause;
+
+    /// <summary>The nodes that a procedure has acted on, and that are not known to run now.</summary>
+    public IReadOnlyList<int> Stopped { get; init; } = [];
 }

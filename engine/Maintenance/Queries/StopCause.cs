@@ -12,6 +12,9 @@ internal enum StopCause
     /// <summary>Another procedure works on the cluster, or may have taken over.</summary>
     Busy,
 
+    /// <summary>The user may not take the lock that lets procedures take turns.</summary>
+    Denied,
+
     NotHealthy,
     OtherNodeDown,
     NoSuchNode,
@@ -36,6 +39,15 @@ internal enum StopCause
     TooFewBrokers,
     TooFewVoters,
     StaticQuorum,
+
+    /// <summary>The other brokers are too full or cordoned.</summary>
+    NoRoom,
+
+    /// <summary>A partition would span fewer racks.</summary>
+    LosesRack,
+
+    /// <summary>A node has kept its directories through a restore.</summary>
+    NotRestored,
 
     /// <summary>Only some brokers have a rack.</summary>
     MixedRacks,

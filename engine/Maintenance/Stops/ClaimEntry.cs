@@ -1,7 +1,9 @@
 using System;
+using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using Testbed.Client;
+using Testbed.Maintenance.Health;
 
 namespace Testbed.Maintenance.Stops;
 
@@ -9,10 +11,9 @@ namespace Testbed.Maintenance.Stops;
 /// A procedure's note in the cluster's metadata: who works on which node, and how far it is.
 /// </summary>
 /// <remarks>
-/// It is stored as a quota of a client id that no client has, because Kafka and all releases can store and
-/// list quotas. The id has the fields, and the quota's value is the beat:
+/// Its text in <see cref="ClusterNotes"/> has the fields, and its number is the beat:
 /// <code>
-///   testbed-maintenance OWNER PROCEDURE NODE STEP [LISTENER]
+///   testbed-maintenance OWNER PROCEDURE NODE STEP [DETAIL]
 /// </code>
 /// </remarks>
 /// <param name="Owner">The id of one run, or <see cref="Nobody"/> after that run has ended.</param>
@@ -22,31 +23,39 @@ namespace Testbed.Maintenance.Stops;
 internal sealed record ClaimEntry(string Owner, string Procedure, int Node, ClaimStep Step)
 {
     public const string Nobody = "nobody";
-    public const string EntityType = "client-id";
-    public const string Quota = "controller_mutation_rate";
 
     private const string Prefix = "testbed-maintenance";
 
-    /// <summary>The listener of a voter that must be added again.</summary>
-    public string? Listener { get; init; }
+    /// <summary>The listener of a voter that must be added again, or the nodes that a backup stops.</summary>
+    public string? Detail { get; init; }
+
+    /// <summary>The nodes that the procedure must bring back.</summary>
+    public List<int> Nodes => IsOfVoter || Detail is null
+        ? [Node]
+        : [.. Detail.Split(',').Select(static it =>
+            int.TryParse(it, CultureInfo.InvariantCulture, out var id) ? id : (int?)null).OfType<int>()];
+
+    private bool IsOfVoter => Detail?.Contains("://", StringComparison.Ordinal) == true;
 
     /// <summary>Grows with each write, which shows that the owner is alive.</summary>
     public long Beat { get; init; }
 
-    public string Name => $"{Prefix} {Owner} {Procedure} {Node} {Step} {Listener}".TrimEnd();
+    public string Name => $"{Prefix} {Owner} {Procedure} {Node} {Step} {Detail}".TrimEnd();
+
+    /// <summary>Whether the situation for which this note was written has ended.</summary>
+    public bool IsSettled(HealthCheck now) => Step == ClaimStep.Preparing
+        || (!Nodes.Exists(now.Misses) && (!IsOfVoter || now.Voter(Node) is not null));
 
     /// <summary>Returns null for an ordinary quota.</summary>
-    public static ClaimEntry? Of(EntityQuotas quotas)
+    public static ClaimEntry? Of(string name, long beat)
     {
-        if (quotas.Entity[0].Name?.Split(' ')
-                is not [Prefix, var owner, var procedure, var node, var step, .. var rest]
+        if (name.Split(' ') is not [Prefix, var owner, var procedure, var node, var step, .. var rest]
             || !int.TryParse(node, CultureInfo.InvariantCulture, out var id)
             || !Enum.TryParse<ClaimStep>(step, out var known))
         {
             return null;
         }
-        var beat = quotas.Quotas.FirstOrDefault(static it => it.Key == Quota).Value;
-        return new(owner, procedure, id, known) { Listener = rest.FirstOrDefault(), Beat = (long)beat };
+        return new(owner, procedure, id, known) { Detail = rest.FirstOrDefault(), Beat = beat };
     }
 }
 

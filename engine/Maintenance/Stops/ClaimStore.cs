@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Maintenance.Health;
 using Testbed.Maintenance.Queries;
 using Testbed.Wire;
 
@@ -15,20 +16,15 @@ internal sealed class ClaimStore(ClusterQueries queries)
 
     public const long PollMs = 500;
 
-    private const long TimeoutMs = 4_000;
 
+    private readonly ClusterNotes _notes = new(queries);
     private readonly Dictionary<string, (long Beat, Instant Since)> _seen = [];    // by owner
 
     /// <exception cref="MaintenanceException">The cluster does not answer.</exception>
     public async EngineTask<List<ClaimEntry>> Read()
     {
-        QuotaPart[] anyClient = [new(ClaimEntry.EntityType, null) { IsAny = true }];
-        var result = await queries.Admin.DescribeQuotas(anyClient, TimeoutMs);
-        if (result.Error == ErrorCode.ClusterAuthorizationFailed)
-        {
-            return [];
-        }
-        var entries = queries.Require(result).Select(ClaimEntry.Of).OfType<ClaimEntry>().ToList();
+        var entries = (await _notes.Read()).Select(static it => ClaimEntry.Of(it.Text, it.Number))
+            .OfType<ClaimEntry>().ToList();
         foreach (var entry in entries)
         {
             if (!_seen.TryGetValue(entry.Owner, out var seen) || entry.Beat > seen.Beat)
@@ -59,13 +55,39 @@ internal sealed class ClaimStore(ClusterQueries queries)
         return null;
     }
 
-    public EngineTask<ErrorCode> Write(ClaimEntry entry) => Alter(entry, entry.Beat);
-
-    public EngineTask<ErrorCode> Remove(ClaimEntry entry) => Alter(entry, null);
-
-    private async EngineTask<ErrorCode> Alter(ClaimEntry entry, double? value)
+    /// <summary>
+    /// Removes the entries of ended runs whose nodes are back. It marks the others as ended, so that nobody
+    /// waits for their lease again.
+    /// </summary>
+    public async EngineTask ForgetEnded()
     {
-        QuotaPart[] client = [new(ClaimEntry.EntityType, entry.Name)];
-        return (await queries.Admin.AlterQuotas(client, [new(ClaimEntry.Quota, value)], TimeoutMs)).Error;
+        var entries = await Read();
+        var ended = entries.FindAll(it => !MayLive(it, queries.Shard.Now));
+        if (ended is [] || ended.Count < entries.Count
+            || await HealthCheck.Run(queries) is not { Quorum: not null } now)
+        {
+            return;
+        }
+        foreach (var entry in ended)
+        {
+            await (entry.IsSettled(now) ? Remove(entry) : Disown(entry));
+        }
     }
+
+    /// <summary>Keeps the step of an ended run for the next run of its procedure.</summary>
+    public async EngineTask<ErrorCode> Disown(ClaimEntry entry)
+    {
+        if (entry.Owner == ClaimEntry.Nobody)
+        {
+            return ErrorCode.None;
+        }
+        var error = entry.Step == ClaimStep.Preparing
+            ? ErrorCode.None
+            : await Write(entry with { Owner = ClaimEntry.Nobody });
+        return error == ErrorCode.None ? await Remove(entry) : error;
+    }
+
+    public EngineTask<ErrorCode> Write(ClaimEntry entry) => _notes.Write(entry.Name, entry.Beat);
+
+    public EngineTask<ErrorCode> Remove(ClaimEntry entry) => _notes.Remove(entry.Name);
 }

@@ -36,15 +36,11 @@ internal sealed class ClusterClaim(ClusterQueries queries, ClaimStore store, str
     /// <summary>The entry of an interrupted run of this procedure for this node; otherwise null.</summary>
     public ClaimEntry? Inherited { get; private set; }
 
-    /// <summary>True if the user may not alter quotas, so that the claim protects nothing.</summary>
-    public bool IsDenied { get; private set; }
-
     /// <summary>Whether nobody else can take over for another half of a lease.</summary>
-    public bool IsSafe =>
-        IsDenied || (!_hasLapsed && _shard.Now.MsSince(_provenAt) < ClaimStore.LeaseMs / 2);
+    public bool IsSafe => !_hasLapsed && _shard.Now.MsSince(_provenAt) < ClaimStore.LeaseMs / 2;
 
     /// <summary>Makes one attempt. Returns null if it has succeeded, and otherwise the reason.</summary>
-    /// <exception cref="MaintenanceException">The cluster does not answer.</exception>
+    /// <exception cref="MaintenanceException">The cluster does not answer, or denies it.</exception>
     public async EngineTask<string?> TryTake(string owner, Prng random)
     {
         var entries = await store.Read();
@@ -56,10 +52,13 @@ internal sealed class ClusterClaim(ClusterQueries queries, ClaimStore store, str
         var beat = entries.Concat(_written).Select(static it => it.Beat).Append(0).Max();
         _own = new ClaimEntry(owner, procedure, node, ClaimStep.Preparing) { Beat = beat };
         var error = await Write();
-        IsDenied = error == ErrorCode.ClusterAuthorizationFailed;
-        if (IsDenied)
+        if (error == ErrorCode.ClusterAuthorizationFailed)
         {
-            return null;
+            _own = null;
+            throw new MaintenanceException(
+                StopCause.Denied,
+                "this user may not alter quotas, in which procedures keep their lock. Allow it "
+                    + "AlterConfigs and DescribeConfigs on the cluster");
         }
         entries = error == ErrorCode.None ? await ReadOwn() : null;
         if ((entries is null ? "the claim cannot be stored" : Rival(entries, owner, began)) is { } problem)
@@ -77,13 +76,9 @@ internal sealed class ClusterClaim(ClusterQueries queries, ClaimStore store, str
     /// <summary>
     /// Stores a step. Returns false if that has failed, as it must while there is no quorum.
     /// </summary>
-    public async EngineTask<bool> Note(ClaimStep step, string? listener = null)
+    public async EngineTask<bool> Note(ClaimStep step, string? detail = null)
     {
-        if (IsDenied)
-        {
-            return true;
-        }
-        _own = _own! with { Step = step, Listener = listener ?? _own.Listener };
+        _own = _own! with { Step = step, Detail = detail ?? _own.Detail };
         var isStored = await Write() == ErrorCode.None;
         if (isStored)
         {
@@ -96,7 +91,7 @@ internal sealed class ClusterClaim(ClusterQueries queries, ClaimStore store, str
     public async EngineTask End(bool isFinished)
     {
         _isOver = true;
-        if (IsDenied || _own is null)
+        if (_own is null)
         {
             return;
         }
@@ -139,18 +134,14 @@ internal sealed class ClusterClaim(ClusterQueries queries, ClaimStore store, str
     {
         var earlier = others.FindAll(it => it.Procedure == procedure && it.Node == node);
         Inherited = earlier.Where(static it => it.Step != ClaimStep.Preparing).MaxBy(static it => it.Beat);
-        if (Inherited is null || await Note(Inherited.Step, Inherited.Listener))
+        if (Inherited is null || await Note(Inherited.Step, Inherited.Detail))
         {
             _written.AddRange(earlier);
             await RemoveOwn(except: _own!.Name);
         }
-        foreach (var entry in others.Except(earlier).Where(static it => it.Owner != ClaimEntry.Nobody))
+        foreach (var entry in others.Except(earlier))
         {
-            if (entry.Step == ClaimStep.Preparing
-                || await store.Write(entry with { Owner = ClaimEntry.Nobody }) == ErrorCode.None)
-            {
-                await store.Remove(entry);
-            }
+            await store.Disown(entry);
         }
     }
 

@@ -13,6 +13,7 @@ internal sealed class StopPermission(ClusterQueries queries, int node)
     public async EngineTask<StopVerdict> Ask()
     {
         var rival = await _store.FindLiving();
+        await _store.ForgetEnded();
         return await Check(
             rival is null ? null : $"the procedure {rival.Procedure} works on node {rival.Node}");
     }
@@ -28,13 +29,18 @@ internal sealed class StopPermission(ClusterQueries queries, int node)
             return refusal;
         }
         var (claim, random) = (new ClusterClaim(queries, _store, Name, node), queries.Shard.Random(Name));
-        var verdict = await Check(await claim.TryTake($"{random.NextUuid()}", random));
-        if (claim.IsDenied)
+        StopVerdict verdict;
+        try
         {
+            verdict = await Check(await claim.TryTake($"{random.NextUuid()}", random));
+        }
+        catch (MaintenanceException error) when (error.Cause == StopCause.Denied)
+        {
+            verdict = new();
             verdict.Obstacles.Add(
                 new("not-reserved", "this user may not alter quotas", "Allow that in an ACL"));
         }
-        else if (verdict.Obstacles is [] && !claim.IsSafe)
+        if (verdict.Obstacles is [] && !claim.IsSafe)
         {
             verdict.Obstacles.Add(
                 new("not-reserved", "the reservation has lapsed during the check", "Ask again"));

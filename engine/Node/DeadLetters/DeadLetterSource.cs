@@ -14,6 +14,9 @@ internal sealed class DeadLetterSource(TieredStorage tiers, Partition partition,
     private readonly Offset _from = new(batch.NextOffset!.Value);
     private readonly Offset _bound = partition.HighWatermark;
 
+    /// <summary>The download that the last read lacks, or null.</summary>
+    public RemotePiece? Download { get; private set; }
+
     /// <summary>Fills the batch with one read. It stays empty if the records are not readable yet.</summary>
     public async EngineTask Read()
     {
@@ -46,13 +49,17 @@ internal sealed class DeadLetterSource(TieredStorage tiers, Partition partition,
             return;
         }
         var slice = tier.Reads.Read(_from, _bound, ReadBytes, atLeastOne: true);
+        if (slice is { Status: RemoteStatus.Deferred } && slice.TryInsist())
+        {
+            slice = tier.Reads.Read(_from, _bound, ReadBytes, atLeastOne: true);
+        }
         if (slice is null)
         {
             batch.AddBare(_log.StartOffset.Value, DeadLetterBatch.Deleted);    // neither tier has records
         }
-        else if (slice.Status == RemoteStatus.Deferred)
+        else if (slice.Status == RemoteStatus.Loading)
         {
-            slice.TryInsist();
+            Download = slice.Piece;
         }
         else if (!slice.Records.IsEmpty)
         {

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Node.Controller;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Metadata;
@@ -67,7 +68,7 @@ internal sealed class DeadLetterWriter
                 isBlocked = true;
                 Troubles.Begin(group, problem);
             }
-            await _node.Shard.Delay(waitMs);
+            await Pause(job, waitMs);
             waitMs = long.Min(2 * waitMs, BackoffMaxMs);
         }
         if (isBlocked)
@@ -75,6 +76,20 @@ internal sealed class DeadLetterWriter
             Troubles.End(group);
         }
         return job.DoneCount;
+    }
+
+    /// <summary>
+    /// Ends early when the download has arrived. In a full cache, other readers would displace it otherwise.
+    /// </summary>
+    private async EngineTask Pause(Job job, long waitMs)
+    {
+        var (download, end) = (job.Download, _node.Shard.Now.PlusMs(waitMs));
+        job.Download = null;
+        do
+        {
+            await _node.Shard.Delay(download is null ? waitMs : BackoffMs);
+        }
+        while (download is { Status: not RemoteStatus.Ok } && _node.Shard.Now < end);
     }
 
     /// <summary>The turns bound the memory for copies, however many share partitions have letters.</summary>
@@ -116,7 +131,9 @@ internal sealed class DeadLetterWriter
         var batch = new DeadLetterBatch(_node.Shard, job.Group, job.Source.Name, letters, bytesMax);
         if (_topics.CopiesRecords(job.Group))
         {
-            await new DeadLetterSource(_node.Tiers, job.Source, batch).Read();
+            var source = new DeadLetterSource(_node.Tiers, job.Source, batch);
+            await source.Read();
+            job.Download = source.Download;
         }
         else
         {
@@ -155,5 +172,7 @@ internal sealed class DeadLetterWriter
         public int CountMax { get; set; } = Letters.Count;
 
         public int DoneCount { get; set; }
+
+        public RemotePiece? Download { get; set; }
     }
 }

@@ -37,7 +37,7 @@ internal sealed class ReplicaScrub(NodeContext node, Partition partition, Replic
             partition.Name, $"it is offline: {reason}", IsFlaw: true)
             : (_damage ?? difference) is { } flaw ? new(partition.Name, flaw, IsFlaw: true)
             : partition.IsRemoved || (end is not null && (isCompared || image?.Replicas.Count == 1)) ? null
-            : new(partition.Name, WhyUncompared(peer), IsFlaw: false);
+            : new(partition.Name, WhyUncompared(peer), IsFlaw: false) { IsReadable = end is not null };
     }
 
     private static string WhyUncompared(PeerLog? peer) => peer is null
@@ -113,4 +113,8 @@ internal sealed class ReplicaScrub(NodeContext node, Partition partition, Replic
 /// <param name="Partition">The replica's partition.</param>
 /// <param name="Words">The finding.</param>
 /// <param name="IsFlaw">False if the scrub was only incomplete.</param>
-internal sealed record ScrubFinding(TopicPartition Partition, string Words, bool IsFlaw);
+internal sealed record ScrubFinding(TopicPartition Partition, string Words, bool IsFlaw)
+{
+    /// <summary>True if all committed records were read without damage, and only not compared.</summary>
+    public bool IsReadable { get; init; }
+}

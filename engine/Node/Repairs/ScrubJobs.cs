@@ -57,6 +57,7 @@ internal sealed class ScrubJobs(
             Words = finding.Words,
             IsRepaired = finding.IsFlaw && isOver && hasOthers,
             MayBeRepaired = finding.IsFlaw && !isOver && hasOthers,
+            IsReadable = finding.IsReadable,
         };
     }
 
@@ -64,7 +65,8 @@ internal sealed class ScrubJobs(
 
     private Job Start(DescribeLogDirsRequestScrub request)
     {
-        var replicas = node.Partitions.All.Where(it => it.Name.Topic == (request.Topic ?? it.Name.Topic));
+        var replicas = node.Partitions.All.Where(it => it.Name.Topic == (request.Topic ?? it.Name.Topic)
+            && (request.SharedWith < 0 || node.ImageOf(it)?.Replicas.Contains(request.SharedWith) == true));
         var job = new Job(request.Id, [.. replicas]) { AskedAt = node.Shard.Now };
         _jobs.Add(job);
         _ = Run(job, long.Max(0, request.BytesPerSecond));

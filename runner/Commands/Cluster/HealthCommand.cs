@@ -6,6 +6,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Maintenance.Health;
+using Testbed.Maintenance.Procedures;
 using Testbed.Operations;
 using Testbed.Operations.Sessions;
 using Testbed.Runner.Commands.Clients;
@@ -52,7 +53,7 @@ internal sealed class HealthCommand
             flags._wait, flags._ignore, flags._ignoreBroker, flags._json,
         };
         flags._ignore.AcceptOnlyFromAmong(
-            [.. HealthRules.Kinds, WeakTopics.SingleReplica, WeakTopics.SingleInSync]);
+            [.. HealthRules.Kinds, WeakTopics.SingleReplica, WeakTopics.SingleInSync, UnfinishedWork.Kind]);
         flags._client.AddTo(command);
         command.SetAction((parsed, cancel) => flags.Run(output, parsed, cancel));
         return command;
@@ -73,6 +74,8 @@ internal sealed class HealthCommand
                     ? []
                     : await session.Maintain(it => WeakTopics.Find(it, check), cancel);
                 warnings.AddRange(check.Warnings);
+                warnings.AddRange(
+                    check.Quorum is null ? [] : await session.Maintain(UnfinishedWork.Find, cancel));
                 warnings.RemoveAll(it => filter.Kinds.Contains(it.Kind));
                 progress.Clear();
                 Print(output, check, warnings, parsed.GetValue(_json));

@@ -6,6 +6,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Maintenance.Moves;
+using Testbed.Maintenance.Planning;
 using Testbed.Operations;
 using Testbed.Operations.Cluster;
 using Testbed.Operations.Sessions;
@@ -50,22 +51,30 @@ internal sealed class ReassignCommand(
         return command;
     }
 
-    private Task<int> Run() => flags.Goal(parsed) is { } goal ? GenerateBySize(goal)
-        : parsed.GetValue(flags.Generate) ? Generate(flags.Topics(parsed))
+    private Task<int> Run() => parsed.GetValue(flags.Generate) ? Generate(flags.Goal(parsed))
         : parsed.GetValue(flags.Execute) ? Execute(flags.Targets(parsed))
         : parsed.GetValue(flags.Verify) ? Verify(flags.Targets(parsed))
         : parsed.GetValue(flags.Cancel) ? Cancel(flags.Targets(parsed))
         : List();
 
-    private async Task<int> Generate(List<string>? topics)
+    private async Task<int> Generate(BalanceGoal goal)
     {
-        var current = await _reassigner.Current(partition => topics?.Contains(partition.Topic) != false);
-        if (topics?.Find(topic => !current.ContainsKey(new(topic, 0))) is { } missing)
+        var plan = await _reassigner.Plan(goal);
+        await (goal.IsByCount ? ShowByCount(plan, goal) : ShowBySize(plan));
+        foreach (var warning in plan.Warnings)
         {
-            throw ClientErrors.NoSuchTopic(missing);
+            parsed.Warn(warning);
         }
-        var proposed = await _reassigner.Propose(
-            current, parsed.GetRequiredValue(flags.Brokers), parsed.GetValue(flags.IgnoreRacks));
+        return ExitCode.Ok;
+    }
+
+    /// <summary>Lists all chosen partitions, as Kafka's tool does.</summary>
+    private async Task ShowByCount(BalancePlan plan, BalanceGoal goal)
+    {
+        var current = await _reassigner.Current(it => goal.Topics?.Contains(it.Topic) != false);
+        var proposed = new Assignments(plan.After.Where(it => current.ContainsKey(it.Name)).ToDictionary(
+            static it => it.Name,
+            static it => new ReplicaList([.. it.Replicas.Select(static one => one.Broker)])));
         SayCurrent(current);
         output.WriteLine(Text(proposed));
         output.Flush();
@@ -73,27 +82,20 @@ internal sealed class ReassignCommand(
         await output.Error.WriteLineAsync(
             $"the proposal copies {copied} of {proposed.Values.Sum(static one => one.Replicas.Count)} "
                 + "replicas");
-        return ExitCode.Ok;
     }
 
     /// <summary>With --json the tables go to standard error, so that they show beside a saved plan.</summary>
-    private async Task<int> GenerateBySize(BalanceGoal goal)
+    private async Task ShowBySize(BalancePlan plan)
     {
-        var plan = await new Balancer(session, cancel).Plan(goal, parsed.GetValue(flags.IgnoreRacks));
         var report = new BalanceReport(plan);
-        SayCurrent(plan.Current());
-        output.PrintJson(ReplicaList.JsonOf(plan.Proposed(), _isJson ? report.Json() : null));
+        SayCurrent(report.Current());
+        output.PrintJson(ReplicaList.JsonOf(report.Proposed(), _isJson ? report.Json() : null));
         Say("");
         foreach (var line in report.Lines())
         {
             await (_isJson ? output.Error : output.Text).WriteLineAsync(line);
         }
         output.Flush();
-        foreach (var warning in plan.Warnings)
-        {
-            parsed.Warn(warning);
-        }
-        return ExitCode.Ok;
     }
 
     private void SayCurrent(Assignments current) => Say(

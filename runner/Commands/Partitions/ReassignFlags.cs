@@ -1,8 +1,11 @@
 using System.Collections.Generic;
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Globalization;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Maintenance.Planning;
+using Testbed.Operations;
 using Testbed.Runner.Commands.Clients;
 using Testbed.Runner.Commands.Flags;
 
@@ -110,12 +113,14 @@ internal sealed class ReassignFlags
         : null;
 
     /// <summary>Returns null unless the flags ask for a plan by size.</summary>
-    public BalanceGoal? Goal(ParseResult parsed)
+    public BalanceGoal Goal(ParseResult parsed)
     {
         var drains = Drains(parsed.CommandResult);
-        return drains.Count == 0 && !parsed.GetValue(_bySize) ? null : new()
+        return new()
         {
             Drains = drains,
+            IsByCount = drains.Count == 0 && !parsed.GetValue(_bySize),
+            IgnoresRacks = parsed.GetValue(IgnoreRacks),
             Brokers = parsed.GetValue(Brokers) is [_, ..] ids ? ids : null,
             Topics = Topics(parsed)?.ToHashSet(),
             TolerancePercent = parsed.GetValue(_tolerance) ?? BalanceGoal.TolerancePercentDefault,
@@ -135,8 +140,22 @@ internal sealed class ReassignFlags
         CustomParser = NumberFlag.Limit,
     };
 
+    /// <summary>Reads a value of --drain, such as 4 or 3,4 or 2:/disk2/data.</summary>
+    private static IEnumerable<DrainSource> ParseDrain(string text)
+    {
+        return text.Split(':', 2) is [var broker, { Length: > 0 } path]
+            ? [new DrainSource(Id(broker), path)]
+            : text.Split(',').Select(one => new DrainSource(Id(one)));
+
+        int Id(string digits) =>
+            int.TryParse(digits.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var id)
+                ? id
+                : throw new CommandException($"--drain '{text}' is neither a broker such as 4 nor a log "
+                    + "directory such as 4:/disk2/data");
+    }
+
     private List<DrainSource> Drains(CommandResult result) =>
-        [.. (result.GetValue(_drain) ?? []).SelectMany(DrainSource.Parse)];
+        [.. (result.GetValue(_drain) ?? []).SelectMany(ParseDrain)];
 
     private void Validate(CommandResult result)
     {

@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Maintenance.Moves;
+using Testbed.Maintenance.Planning;
 using Testbed.Operations;
 using Testbed.Operations.Cluster;
 using Testbed.Operations.Sessions;
@@ -23,19 +24,6 @@ internal sealed class Reassigner(ClientSession session, CancellationToken cancel
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     public ReplicaQueries Queries { get; } = new(session, cancel);
-
-    /// <summary>Returns whether the brokers have racks, or throws if only some do.</summary>
-    public static bool HasRacks(List<BrokerDescription> brokers)
-    {
-        var hasRacks = brokers.Exists(static one => one.Rack is not null);
-        if (hasRacks && brokers.Find(static one => one.Rack is null) is { } without)
-        {
-            throw new CommandException(
-                $"broker {without.Id} has no rack, but others have. Set broker.rack, or add "
-                    + "--disable-rack-aware");
-        }
-        return hasRacks;
-    }
 
     /// <summary>
     /// Returns the present assignment of the chosen partitions, without the replicas that are being added.
@@ -55,22 +43,20 @@ internal sealed class Reassigner(ClientSession session, CancellationToken cancel
         }));
     }
 
-    public async Task<Assignments> Propose(Assignments current, int[] brokerIds, bool ignoresRacks)
+    /// <summary>Asks the cluster for its layout, and plans. It changes nothing.</summary>
+    public async Task<BalancePlan> Plan(BalanceGoal goal)
     {
-        var brokers = await Queries.Brokers(brokerIds);
-        var hasRacks = !ignoresRacks && HasRacks(brokers);
-        if (current.FirstOrDefault(
-            one => one.Value.Replicas.Count > brokers.Count) is { Value: { } wide } first)
+        await Queries.Brokers(goal.Brokers ?? []);
+        var survey = await session.Maintain(it => LayoutSurvey.Ask(it, goal), cancel);
+        if (goal.Topics?.FirstOrDefault(one => !survey.Partitions.ContainsKey(new(one, 0))) is { } missing)
         {
-            throw new CommandException(
-                $"{first.Key} has {wide.Replicas.Count} replicas, but --broker-list has only {brokers.Count} "
-                    + "brokers. Add a broker, or first lower the number of replicas with a file of your own");
+            throw ClientErrors.NoSuchTopic(missing);
         }
-        var planned = ReplicaPlanner.Plan(
-            [.. current.Values.Select(static one => one.Replicas)],
-            new(brokers.ToDictionary(static one => one.Id.Value, one => hasRacks ? one.Rack! : $"{one.Id}")));
-        return new(current.Keys.Zip(planned)
-            .ToDictionary(static one => one.First, static one => new ReplicaList(one.Second)));
+        var plan = await session.Maintain(async _ => ReplicaPlanner.Plan(survey.Layout(goal), goal), cancel);
+        var hiddenCount = survey.HiddenCount;
+        var hidden = "partitions that were just deleted, or that this user may not describe, are left out "
+            + $"(partitions: {hiddenCount})";
+        return hiddenCount == 0 ? plan : plan with { Warnings = [.. plan.Warnings, hidden] };
     }
 
     /// <summary>

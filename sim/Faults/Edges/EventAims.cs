@@ -73,7 +73,7 @@ internal sealed class EventAims(FaultInjector scene) : IOracle, IStepWatcher, IM
             var end = EndOf(fault);
             if (fault.ForMs >= DelayMeter.StallMs)
             {
-                disk.HeldUntil = Instant.Max(disk.HeldUntil, end);
+                disk.HeldUntil = Instant.Max(disk.HeldUntil ?? end, end);
             }
             scene.Trouble(fault, node, disk.Name, fault.ForMs, (in DiskRequest asked) =>
                 new DiskFault(ExtraTicks: asked == chosen ? Math.Max(0, end.Ticks - world.Now.Ticks) : 0));

@@ -23,14 +23,15 @@ internal static class MaintenanceDraw
         new("procedure-add", 1_000), new("procedure-replace-disk", 5_000), new("procedure-killed", 500),
         new("procedure-continued", 5_000), new("procedure-stopped", 500), new("procedure-backup", 9_000),
         new("procedure-restore", 9_000), new("procedure-downgrade", 9_000),
-        new("fault.blocked-restart", 1_000),
+        new("fault.blocked-restart", 1_000), new("command-failed", 1_000),
     ];
 
     public static Plan AddTo(Plan plan, Prng random)
     {
         // Other operators would undo the procedures' work, and a copy of a node is no machine of theirs.
         var fits = HealthDraw.CanAsk(plan) && plan.Nodes.Count > 1
-            && !plan.Clients.Any(static it => it is QuorumAdminPlan or ClusterAdminPlan { IsRash: true })
+            && !plan.Clients.Any(
+                static it => it is QuorumAdminPlan or ClusterAdminPlan { IsRash: true } or MaintainerPlan)
             && !plan.Faults.Any(static it => it is RestoredBackup or CopiedNode or ClonedCluster);
         if (!fits)
         {
@@ -38,7 +39,7 @@ internal static class MaintenanceDraw
         }
         var first = Maintainer(plan, random, FirstMaintainer, TasksOf(plan, random));
         var task = first.Tasks[0];
-        List<ClientPlan> added = [first with { FindsNodeDead = task.HasOneNode && random.Chance(1, 3) }];
+        List<ClientPlan> added = [first with { FindsNodeDead = (task.HasOneNode || task.Procedure == MaintenanceKind.Backup) && random.Chance(1, 3) }];
         if (!task.StopsAll && random.Chance(1, 3))
         {
             var restart = new MaintenanceTask(MaintenanceKind.Restart, SomeNodes(plan, random));
@@ -56,6 +57,58 @@ internal static class MaintenanceDraw
         return plan with { Clients = [.. plan.Clients, .. added] };
     }
 
+    /// <summary>
+    /// Replaces the plan's faults and most of its clients by one procedure in a dangerous state. Without
+    /// faults, the oracles know what each step must do.
+    /// </summary>
+    public static Plan Alone(Plan plan, Prng random)
+    {
+        if (!HealthDraw.CanAsk(plan) || plan.Nodes.Count(static it => it.IsBroker) < BrokersMin)
+        {
+            return plan;
+        }
+        plan = plan with
+        {
+            DurationMs = FormedMs + 1_500,
+            Faults = [],
+            Clients = [.. plan.Clients.OfType<ProducerPlan>().Take(2)],
+        };
+        List<int> all = [.. random.Shuffled(plan.Nodes).Select(static it => it.Id)];
+        int[] broker = [random.Shuffled(plan.Nodes.Where(static it => it.IsBroker))[0].Id];
+        List<MaintenanceTask> tasks = random.Below(8) switch
+        {
+            0 or 1 => [new(MaintenanceKind.Drain, broker), new(MaintenanceKind.Add, broker)],
+            2 or 3 => [new(MaintenanceKind.ReplaceDisk, broker)],
+            4 or 5 => [new(MaintenanceKind.Backup, all)],
+            _ => TasksOf(plan, random),
+        };
+        var kind = tasks[0].Procedure;
+        var first = Maintainer(plan, random, FirstMaintainer, tasks) with
+        {
+            AtMs = FormedMs + 1_000,
+            FindsNodeDead = kind is MaintenanceKind.Backup or MaintenanceKind.ReplaceDisk && random.Chance(1, 3),
+            FindsCopiesRotten = kind == MaintenanceKind.ReplaceDisk && random.Chance(2, 3),
+        };
+        plan = kind == MaintenanceKind.Drain ? Narrowed(plan, random) : MaybeBlocked(plan, random, first);
+        return MaybeDynamic(plan, random) with { Clients = [.. plan.Clients, first] };
+    }
+
+    /// <summary>Makes room for a drain, and may put a broker into a rack of its own.</summary>
+    private static Plan Narrowed(Plan plan, Prng random)
+    {
+        var alone = random.Chance(1, 2) ? random.Shuffled(plan.Nodes.Where(static it => it.IsBroker))[0] : null;
+        var nodes = plan.Nodes.Select(it => it with
+        {
+            Settings = it.Settings.SetItem("broker.rack", it == alone ? "alone" : "shared"),
+        });
+        var topics = plan.Topics.Select(static it => it.Replicas <= 2 ? it : it with
+        {
+            Replicas = 2,
+            Configs = it.Configs.Remove("min.insync.replicas"),
+        });
+        return plan with { Nodes = [.. nodes], Topics = [.. topics] };
+    }
+
     private static MaintainerPlan Maintainer(Plan plan, Prng random, int id, List<MaintenanceTask> tasks)
     {
         var actionCount = 4 * tasks[0].Nodes.Count;
@@ -69,6 +122,10 @@ internal static class MaintenanceDraw
             StopsOnlyOnce = random.Chance(1, 2),
             HasNeighbour = random.Chance(1, 2),
             IsKilledAtEnd = random.Chance(1, 4),
+            HasThrottles = random.Chance(1, 2),
+            CommandFaults = random.Chance(1, 2)
+                ? [new(1 + random.Below(3 * tasks[0].Nodes.Count), (CommandEffect)random.Below(3))]
+                : [],
         };
     }
 

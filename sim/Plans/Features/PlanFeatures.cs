@@ -164,6 +164,12 @@ internal static class PlanFeatures
         {
             Marks = [new("client.restart-judged", 1_000), new("client.restart-blocked", 1_000)],
         },
+        new("procedure-alone", OneIn: 6, MaintenanceDraw.Alone)
+        {
+            BrokersMin = MaintenanceDraw.BrokersMin,
+            SparesSingleNodes = true,
+            Marks = [new("copies-rotten", 1_000)],
+        },
         new("maintenance", OneIn: 5, MaintenanceDraw.AddTo)
         {
             BrokersMin = MaintenanceDraw.BrokersMin,

@@ -23,6 +23,7 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
     /// <summary>Longer than a lease, and shorter than the time for the cluster's recovery.</summary>
     private const long WaitMs = 40_000;
 
+    private const long CommandMs = 4_000;
     private const long RetryMsMax = 2_000;
     private const int LastStepMsMax = 30;
     private const int KillMsBits = 11;    // a last step takes milliseconds, and a command a second
@@ -65,12 +66,13 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
             {
                 await Attempt(new ClusterQueries(client.Cluster), task);
                 stage.Endings.OnComplete(this, task, isRefused: false);
-                End(task, isComplete: true);
+                await Finish(task);
             }
             catch (MaintenanceException stop)
             {
                 Tell(stop.Message);
                 World.Trace.Mark(client.Node, "procedure-stopped");
+                Shell.Exit!.OnStopped(stop);
                 await React(task, stop, began);
             }
         }
@@ -135,6 +137,14 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
             _neighbour = new Neighbour(plan.Id, stage.BrokerCount, _random);
             await _neighbour.Create(_admin!);
         }
+        if (plan.HasThrottles)
+        {
+            await stage.Throttles.Set(_admin!, plan.Topic);
+        }
+        if (plan.FindsCopiesRotten && _tasks is [{ Nodes: [var replaced, ..] }, ..])
+        {
+            stage.Machines.Rotten.Spoil(replaced);
+        }
         if (plan.FindsNodeDead && _tasks is [{ Nodes: [var node, ..] }, ..] && stage.HasJoined(node))
         {
             Shell.LetDie(node);
@@ -152,15 +162,16 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
 
     private EngineTask Attempt(ClusterQueries queries, MaintenanceTask task)
     {
-        var options = new ProcedureOptions { WaitMs = WaitMs };
+        var options = new ProcedureOptions { WaitMs = WaitMs, CommandMs = CommandMs };
         var (procedures, node) = (new Procedures(queries, Shell, this, options), task.Nodes[0]);
+        var isDown = Shell.Exit!.IsDownConfirmed = Shell.Stopped.Any(id => id != Shell.DeadNode);
         return task.Procedure switch
         {
             MaintenanceKind.Restart => procedures.Restart(task.Nodes, upgrades: true, kafka: null),
             MaintenanceKind.Downgrade => procedures.Restart(task.Nodes, upgrades: true, new("4.3", Lack)),
             MaintenanceKind.RaiseLevel => RaiseLevel(queries.Admin),
-            MaintenanceKind.Backup => procedures.Backup(task.Nodes),
-            MaintenanceKind.Restore => procedures.Restore(task.Nodes, isDown: Shell.Stopped.Count > 0),
+            MaintenanceKind.Backup => procedures.Backup(task.Nodes, isDown),
+            MaintenanceKind.Restore => procedures.Restore(task.Nodes, isDown),
             MaintenanceKind.Drain => procedures.Drain(node),
             MaintenanceKind.Remove => procedures.Remove(node),
             MaintenanceKind.Add => procedures.Add(node, stage.ListenerOf(node), onlyJoins: false),
@@ -187,6 +198,19 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
         }
     }
 
+    /// <summary>A backup leaves a dead node to the operator.</summary>
+    private async EngineTask Finish(MaintenanceTask task)
+    {
+        if (task.Procedure == MaintenanceKind.Backup)
+        {
+            foreach (var node in Shell.Stopped.ToList())
+            {
+                await Shell.StartByHand(node);
+            }
+        }
+        End(task, isComplete: true);
+    }
+
     private void End(MaintenanceTask task, bool isComplete)
     {
         _tasks.RemoveAt(0);
@@ -208,7 +232,7 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
         {
             foreach (var node in isGone ? [] : Shell.Stopped.ToList())
             {
-                await Shell.Run(NodeAction.Start, node);
+                await Shell.StartByHand(node);
             }
         }
         if (isGone)

@@ -7,6 +7,7 @@ using Testbed.Node.Settings;
 using Testbed.Sim.Clusters;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
+using Testbed.Sim.Strict;
 using Testbed.Sim.Workloads;
 
 namespace Testbed.Sim.Runs;
@@ -30,6 +31,7 @@ internal sealed class MaintenanceStage
         Endings = new(this, cluster);
         Health = new(this, cluster);
         Moves = new(cluster);
+        Throttles = new(cluster);
         _underFaults = new(cluster);
         foreach (var plan in cluster.Plan.Clients.OfType<MaintainerPlan>())
         {
@@ -57,6 +59,8 @@ internal sealed class MaintenanceStage
 
     public MovesKeepCounts Moves { get; }
 
+    public OperatorThrottles Throttles { get; }
+
     public HealthIsTrue Health { get; }
 
     /// <summary>Null unless the plan has a watcher of the health.</summary>
@@ -74,6 +78,12 @@ internal sealed class MaintenanceStage
     /// <summary>The last time at which the plan's faults were active, or an operator was killed.</summary>
     public Instant DisturbedAt =>
         _faults.Lost.Count > 0 ? World.Now : Instant.Max(_faults.HealsAt, _lastingUntil);
+
+    /// <summary>Whether no fault of the plan has kept a node from answering lately.</summary>
+    public bool IsQuiet => _cluster.Plan.Faults.All(static it => it is BlockedRestart)
+        || (_faults.Lost.Count == 0 && World.Now > _faults.HealsAt.PlusMs(Disturbances.SettleMs));
+
+    public bool HasSeveralOperators => _maintainers.Count > 1;
 
     /// <summary>Starts the program of a client if it is an operator's. Returns false for any other.</summary>
     public bool TryStart(ClientPlan plan, Func<ClientContext> open)

@@ -4,12 +4,13 @@ using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Node.Controller;
 using Testbed.Sim.Clusters;
+using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Runs;
 
 /// <summary>
-/// Checks the part of promise V9 that no procedure changes a replication factor. A partition that is being
-/// moved lists its old and its new replicas, and that sum is no factor.
+/// Checks the part of promise V9 that no procedure changes a replication factor or gives up a rack. A
+/// partition that is being moved lists its old and its new replicas, and that sum is no factor.
 /// </summary>
 internal sealed class MovesKeepCounts(Cluster cluster) : IStepWatcher
 {
@@ -46,7 +47,20 @@ internal sealed class MovesKeepCounts(Cluster cluster) : IStepWatcher
         {
             _wrongPlans.Add((partition, replicas));
         }
+        var isOnlyMover = cluster.Plan.Topics.Any(it => it.Name == partition.Topic)
+            && !cluster.Plan.Clients.Any(static it => it is ReassignerPlan or ClusterAdminPlan);
+        if (isOnlyMover
+            && cluster.NewestMetadata.Topic(partition.Topic)?.Partitions[partition.Partition] is { } present
+            && RackCount(replicas) < RackCount(present.Replicas.Except(present.AddingReplicas)))
+        {
+            var words = $"a procedure plans the replicas {string.Join(',', replicas)} for {partition}, "
+                + "which span fewer racks than it has";
+            cluster.World.Fail(new BrokenPromise(StopsKeepPromises.PromiseId, words), NodeId.None);
+        }
     }
+
+    private int RackCount(IEnumerable<int> brokers) => brokers
+        .Select(id => cluster.NewestMetadata.Broker(new NodeId(id))?.Rack).OfType<string>().Distinct().Count();
 
     private void Check(TopicPartition name, PartitionImage partition)
     {

@@ -21,7 +21,14 @@ internal sealed class OperatedMachines(Cluster cluster, FaultInjector faults)
     private readonly Prng _random = cluster.World.Stream("operated-machines");
     private readonly SortedSet<int> _copied = [];    // since the last start of any node
 
+    private readonly SortedSet<int> _dead = [];
+
     private World World => cluster.World;
+
+    public RottenCopies Rotten { get; } = new(cluster);
+
+    /// <summary>Whether the node has ended by itself, and nobody has started it since.</summary>
+    public bool HasDied(int node) => _dead.Contains(node);
 
     /// <summary>Whether an operator has stopped the node, so that no end of a fault starts it.</summary>
     public bool IsStopped(int node) => faults.Held.Contains(node);
@@ -33,6 +40,7 @@ internal sealed class OperatedMachines(Cluster cluster, FaultInjector faults)
     public void Kill(int node)
     {
         faults.Held.Add(node);
+        _dead.Add(node);
         End(NodeAction.Stop, cluster.Machine(node).Node);
     }
 
@@ -76,6 +84,7 @@ internal sealed class OperatedMachines(Cluster cluster, FaultInjector faults)
                 break;
             case NodeAction.Start:
                 _copied.Clear();
+                _dead.Remove(machine.Id.Value);
                 faults.Held.Remove(machine.Id.Value);
                 faults.Start(machine);
                 break;
@@ -118,7 +127,7 @@ internal sealed class OperatedMachines(Cluster cluster, FaultInjector faults)
             Fail(machine.Id.Value, $"a procedure has replaced the disk of node {machine.Id} while it ran");
             return;
         }
-        if (LastCopyOn(machine.Id.Value) is { } partition)
+        if ((LastCopyOn(machine.Id.Value) ?? Rotten.Unrepaired) is { } partition)
         {
             Fail(machine.Id.Value, $"a procedure has replaced the disk with the last copy of {partition}");
             return;

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Maintenance.Procedures;
 using Testbed.Maintenance.Stops;
@@ -9,7 +10,11 @@ namespace Testbed.Sim.Runs;
 /// <summary>The shell commands of one simulated operator. It shows each stop to the oracles.</summary>
 internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan) : INodeControl
 {
+    /// <summary>The time after which the operator ends a command that has no limit.</summary>
+    private const long HangMs = 5_000;
+
     private readonly SortedSet<int> _started = [];
+    private int _commandCount;
     private (IShard Shard, MaintenanceTask Task, Instant At) _attempt;
     private (int Node, Instant At, StopVerdict? Verdict) _check;
 
@@ -19,11 +24,18 @@ internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan)
     /// <summary>The node that the operator has found dead, until the operator starts it.</summary>
     public int? DeadNode { get; private set; }
 
+    /// <summary>The judge of the latest attempt.</summary>
+    public ExitsAreKnown? Exit { get; private set; }
+
     private World World => stage.World;
 
     public bool HasStarted(int node) => _started.Contains(node);
 
-    public void OnAttempt(IShard shard, MaintenanceTask task) => _attempt = (shard, task, World.Now);
+    public void OnAttempt(IShard shard, MaintenanceTask task)
+    {
+        _attempt = (shard, task, World.Now);
+        Exit = new(stage, task);
+    }
 
     public void OnChecking(int node) => _check = (node, World.Now, null);
 
@@ -36,24 +48,54 @@ internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan)
         stage.Machines.Kill(node);
     }
 
-    public EngineOp<string?> Run(NodeAction action, int node)
+    public EngineOp<string?> Run(NodeAction action, int node, long? limitMs)
+    {
+        var number = ++_commandCount;
+        var effect = plan.CommandFaults.FirstOrDefault(it => it.Number == number)?.Effect;
+        Exit!.OnCommand(action, node);
+        if (effect is not null)
+        {
+            World.Trace.Mark(new NodeId(node), "command-failed");
+            stage.OnDisturbed();
+        }
+        return Run(action, node, effect, limitMs ?? HangMs);
+    }
+
+    /// <summary>The operator starts a node without a procedure.</summary>
+    public EngineOp<string?> StartByHand(int node) => Run(NodeAction.Start, node, effect: null, HangMs);
+
+    private EngineOp<string?> Run(NodeAction action, int node, CommandEffect? effect, long limitMs)
     {
         var shard = _attempt.Shard;
         var ended = new EngineOp<string?>(shard);
         if (action == NodeAction.Stop && plan.StopsOnlyOnce && stage.Machines.IsStopped(node))
         {
+            stage.OnDisturbed();
             ended.Complete($"node {node} does not run");
-            return ended;
         }
-        OnBeginning(action, node);
-        stage.Machines.Begin(action, node, () =>
+        else if (effect is CommandEffect.Fails or CommandEffect.Hangs)
         {
+            World.At(World.Now.PlusMs(effect == CommandEffect.Hangs ? limitMs : 1), End);
+        }
+        else
+        {
+            OnBeginning(action, node);
+            stage.Machines.Begin(action, node, End);
+        }
+        return ended;
+
+        void End()
+        {
+            if (effect is not null)
+            {
+                stage.OnDisturbed();
+            }
             if (ReferenceEquals(World.Node(new NodeId(plan.Id)).Shard, shard))
             {
-                shard.Post(new ClosureWork(() => ended.Complete(null)), 0);
+                var failure = effect is null ? null : $"the command for node {node} has failed";
+                shard.Post(new ClosureWork(() => ended.Complete(failure)), 0);
             }
-        });
-        return ended;
+        }
     }
 
     private void OnBeginning(NodeAction action, int node)
@@ -91,6 +133,10 @@ internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan)
         else if (_attempt.Task.Procedure == MaintenanceKind.ReplaceDisk)
         {
             stage.Stops.OnRestarting(node, _attempt.At, verdict);
+        }
+        else if (_attempt.Task.StopsAll && stage.IsQuiet && Stopped.Count == 0 && _started.Count == 0)
+        {
+            stage.Stops.OnRestarting(node, _attempt.At, new StopVerdict());
         }
         if (!_attempt.Task.StopsAll)
         {

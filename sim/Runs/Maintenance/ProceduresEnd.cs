@@ -44,6 +44,11 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
             MaintenanceKind.Remove when isVoter => "it is still a voter",
             MaintenanceKind.Remove when Replicas(node).Any() => "it still has replicas",
             MaintenanceKind.Remove when !stage.Machines.IsStopped(node) => "it still runs",
+            MaintenanceKind.Drain or MaintenanceKind.Add or MaintenanceKind.Remove
+                when HasCalmSettings(owner) && stage.Throttles.Changed() is { } throttle =>
+                $"it has not put back {throttle}",
+            MaintenanceKind.Drain when HasCalmSettings(owner) && IsOpen(node) => "it may get new replicas",
+            MaintenanceKind.Add when HasCalmSettings(owner) && CordonOf(node) == "*" => "it is still cordoned",
             MaintenanceKind.Add when owner.Shell.DeadNode == node => "it has not started it",
             MaintenanceKind.Add or MaintenanceKind.ReplaceDisk when stage.ListenerOf(node) is not null
                 && !isVoter => "it is no voter",
@@ -82,6 +87,26 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
         return false;
     }
 
+    /// <summary>Whether no other client changes settings, and no broker that is down keeps old ones.</summary>
+    private bool HasCalmSettings(MaintainerProgram owner) =>
+        cluster.Plan.Faults.Count == 0 && owner.Shell.Stopped.Count == 0 && !stage.HasSeveralOperators
+        && !cluster.Plan.Clients.Any(static it => it is ClusterAdminPlan or ReassignerPlan);
+
+    private string? CordonOf(int node) => cluster.NewestMetadata
+        .Configs(new ConfigResource(ConfigResourceType.Broker, $"{node}")).Find("cordoned.log.dirs");
+
+    private bool IsOpen(int node) => cluster.Brokers.Contains(node) && CordonOf(node) != "*"
+        && MetadataVersions.LevelOf(cluster.NewestMetadata) >= MetadataVersions.WithCordons;
+
+    /// <summary>Whether no other broker is in a rack that the partition lacks without the node.</summary>
+    private bool NeedsRackOf(int node, PartitionImage partition)
+    {
+        var brokers = cluster.NewestMetadata.Brokers.Where(it => it.Id.Value != node).ToList();
+        var kept = brokers.Where(it => partition.Replicas.Contains(it.Id.Value)).Select(static it => it.Rack);
+        return cluster.NewestMetadata.Broker(new NodeId(node))?.Rack is { } rack && !kept.Contains(rack)
+            && brokers.TrueForAll(it => kept.Contains(it.Rack));
+    }
+
     private bool IsUnfinished(int node)
     {
         var note = $" {RemoveProcedure.Name} {node} {ClaimStep.Stopping}";
@@ -104,9 +129,11 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
         var partitions = cluster.NewestMetadata.Topics.SelectMany(static it => it.Partitions);
         return cause switch
         {
-            StopCause.LastCopy => Replicas(node).Any(static it => it.Replicas.Count == 1),
+            StopCause.LastCopy => Replicas(node).Any(static it => it.Replicas.Count == 1)
+                || stage.Machines.Rotten.Unrepaired is not null,
             StopCause.TooFewBrokers =>
                 brokerCount == 0 || partitions.Any(it => it.Replicas.Count > brokerCount),
+            StopCause.LosesRack => Replicas(node).Any(it => NeedsRackOf(node, it)),
             StopCause.TooFewVoters => voters.Contains(node) && voters.Count < 3,
             StopCause.StaticQuorum => voters.Contains(node) && stage.ListenerOf(node) is null,
             StopCause.NodeLeftOut => task.Nodes.Count < cluster.Machines.Count,

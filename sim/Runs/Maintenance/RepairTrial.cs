@@ -24,10 +24,10 @@ internal sealed class RepairTrial(Cluster cluster, ClientContext client, Instant
 {
     public const string PromiseId = "V12";
     private const long LimitMs = 90_000;
-    private const int CrcPosition = 17;
-    private const int TimestampEnd = 35;
 
     private readonly Prng _random = cluster.World.Stream("repair-trial", 0);
+
+    private StoredBatches Files => new(cluster, _random);
 
     private World World => cluster.World;
 
@@ -36,23 +36,23 @@ internal sealed class RepairTrial(Cluster cluster, ClientContext client, Instant
     {
         var replicas = (cluster.Machine(node).Running?.Partitions.All ?? []).Where(IsQuiet).ToList();
         if (_random.Shuffled(replicas)
-            .FirstOrDefault(it => Batches(node, it.Name) is [_, ..]) is not { } replica)
+            .FirstOrDefault(it => Files.Batches(node, it.Name) is [_, ..]) is not { } replica)
         {
             return true;
         }
-        var (name, batch) = (replica.Name, _random.Shuffled(Batches(node, replica.Name))[0]);
+        var (name, batch) = (replica.Name, _random.Shuffled(Files.Batches(node, replica.Name))[0]);
         var others = _random.Shuffled(ImageOf(replica)!.Replicas.Where(id => id != node)).ToList();
         var isForged = others.Count > 1 && MayBeCopiedAgain(replica)
             && batch.Header is { HasAppendTime: false, RecordsCount: > 0 }
             && !replica.Log.Settings.IsCompacted
             && _random.Chance(1, 3);
         var place = _random.Below(batch.Header.SizeBytes);
-        Spoil(batch, isForged ? Forged(batch) : Flipped(batch, place));
+        Files.Spoil(batch, isForged ? StoredBatches.Forged(batch) : Files.Flipped(batch, place));
         foreach (var other in isForged || replica.Log.Settings.IsCompacted ? [] : others.Skip(1))
         {
-            foreach (var twin in Batches(other, name).Where(it => it.Header == batch.Header))
+            foreach (var twin in Files.Batches(other, name).Where(it => it.Header == batch.Header))
             {
-                Spoil(twin, Flipped(twin, _random.Between(BatchHeader.CrcStart, twin.Header.SizeBytes - 1)));
+                Files.Spoil(twin, Files.Flipped(twin, _random.Between(BatchHeader.CrcStart, twin.Header.SizeBytes - 1)));
             }
         }
         var reports = Scrub(name.Topic, node).Concat(Scrub(name.Topic, broker: null)).ToList();
@@ -63,53 +63,13 @@ internal sealed class RepairTrial(Cluster cluster, ClientContext client, Instant
         return others is not [] || !IsLive(batch, name);
     }
 
-    private static byte[] BytesOf(StoredPlace batch)
-    {
-        var bytes = new byte[batch.Header.SizeBytes];
-        batch.File.Read(batch.Position, bytes);
-        return bytes;
-    }
-
-    private static byte[] Forged(StoredPlace batch)
-    {
-        var bytes = BytesOf(batch);
-        bytes[TimestampEnd - 1] ^= 1;
-        BinaryPrimitives.WriteUInt32BigEndian(
-            bytes.AsSpan(CrcPosition), Crc32C.Of(bytes.AsSpan(BatchHeader.CrcStart)));
-        return bytes;
-    }
-
-    /// <summary>
-    /// Spares the offset and the epoch, in which only neighbours or other replicas show damage.
-    /// </summary>
-    private byte[] Flipped(StoredPlace batch, long place)
-    {
-        var bytes = BytesOf(batch);
-        bytes[long.Max(place, CrcPosition)] ^= (byte)(1 << _random.Below(8));
-        return bytes;
-    }
-
-    private void Spoil(StoredPlace batch, byte[] spoiled)
-    {
-        var bytes = BytesOf(batch);
-        for (var bit = 0; bit < 8 * bytes.Length; bit++)
-        {
-            if (((bytes[bit / 8] ^ spoiled[bit / 8]) >> (bit % 8) & 1) != 0)
-            {
-                batch.File.Flip(batch.Position + (bit / 8), bit % 8);
-            }
-        }
-        batch.Disk.IsTampered = true;
-        World.Damage.Add(batch.Disk, World.Now, DamageKind.OneBit, batch.Path);
-    }
-
     private void Judge(Partition replica, StoredPlace batch, List<ScrubReport> reports, bool isAlone)
     {
         World.Promises.Count(PromiseId);
         var (name, node) = (replica.Name, batch.Disk.Node);
         var holders = ImageOf(replica)?.Replicas ?? [];
         var sum = new StoredSum();
-        var isWrong = holders.Any(id => Batches(id, name) is var stored
+        var isWrong = holders.Any(id => Files.Batches(id, name) is var stored
             && (stored.Exists(it => sum.Of(it.File, it.Position, it.Header) != it.Header.Crc)
                 || (!replica.Log.Settings.IsCompacted && LogOf(id, name)?.StartOffset <= batch.Header.Base
                     && !stored.Exists(it => it.Header == batch.Header))));
@@ -165,31 +125,4 @@ internal sealed class RepairTrial(Cluster cluster, ClientContext client, Instant
         ImageOf(replica)!.Isr is var inSync && inSync.Count > replica.Settings.MinInSyncReplicas
         && !inSync.Any(id => cluster.Machine(id).Setting("leadership.cordoned") == "true")
         && !cluster.Plan.Clients.OfType<ReconfigurerPlan>().Any();
-
-    /// <summary>Returns the committed batches that the broker still serves.</summary>
-    private List<StoredPlace> Batches(int node, TopicPartition name)
-    {
-        var machine = cluster.Machine(node);
-        if (machine.Running?.Partitions.Find(name.Topic, name.Partition) is not { Log: var log } replica)
-        {
-            return [];
-        }
-        var (disk, batches) =
-            (machine.Node.Disks.First(it => it.Name == log.Disk.Name), new List<StoredPlace>());
-        foreach (var path in log.Store.Segments.Select(
-            it => log.Store.PathOf(LogFileNames.Segment(it.BaseOffset))))
-        {
-            var file = disk.Tree.Find(path) as FileNode;
-            for (var at = 0L; file is not null
-                && BatchHeader.At(file, at) is { } header; at += header.SizeBytes)
-            {
-                batches.Add(new(disk, path, file, at, header));
-            }
-        }
-        return batches.FindAll(
-            it => it.Header.Base >= log.StartOffset && it.Header.End <= replica.HighWatermark);
-    }
-
-    private sealed record StoredPlace(
-        SimDisk Disk, string Path, FileNode File, long Position, BatchHeader Header);
 }

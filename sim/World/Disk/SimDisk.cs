@@ -94,7 +94,7 @@ public sealed class SimDisk
     internal Instant StalledUntil { get; set; }
 
     /// <summary>The end of the last fault that has held a single request for seconds.</summary>
-    internal Instant HeldUntil { get; set; }
+    internal Instant? HeldUntil { get; set; }
 
     /// <summary>Whether a fault has ever made an operation fail.</summary>
     internal bool HasRefused { get; private set; }

@@ -81,6 +81,7 @@ until [[ ${report:-} == 'healthy: 3 of 3'* ]]; do report=$(tb health --wait 120)
 # A cluster without topics has nothing to move.
 add_node 3 "$(controller 3)"
 drain_broker 3
+add_node 3 "$(controller 3)"    # lifts the cordon
 
 # Creates the topic t with 100 records, which the group g has read.
 fill() {
@@ -156,7 +157,8 @@ check remove-node
 
 rm -r data1
 tb configs --alter --broker 2 --add-config leader.replication.throttled.rate=7
-[[ $(add_node 1 "$(controller 1)" 2>&1) == *'throttled.rate=7. This'*'is complete'* ]]
+add_node 1 "$(controller 1)"
+[[ $(tb configs --describe --broker 2 | grep -Eo 'throttled.rate=[0-9]+' | sort -u) == throttled.rate=7 ]]
 add_node 1    # has nothing to move
 ls -d data1/t-*
 [[ $(tb maintain may-stop 1) == 'node 1 may stop'* ]]

@@ -21,7 +21,7 @@ public sealed class ReplicaPlannerTests
                 .Select(replicas => Array.ConvertAll(replicas, one => one % before)),
         ];
 
-        var planned = ReplicaPlanner.Plan(current, Racks(after, after));
+        var planned = Plan(current, Racks(after, after));
 
         Assert.Equal(expectedCopies, planned.Zip(current).Sum(one => one.First.Except(one.Second).Count()));
         Assert.All(
@@ -45,14 +45,29 @@ public sealed class ReplicaPlannerTests
                         .ToArray()),
             ];
 
-            var planned = ReplicaPlanner.Plan(current, racks);
+            var planned = Plan(current, racks);
 
             Assert.Equal(current.Select(one => one.Length), planned.Select(one => one.Distinct().Count()));
             Assert.All(planned, replicas => Assert.Equal(
                 Math.Min(replicas.Count, racks.Values.Distinct().Count()),
                 replicas.DistinctBy(one => racks[one]).Count()));
-            Assert.Equal(planned, ReplicaPlanner.Plan(planned, racks));
+            Assert.Equal(planned, Plan(planned, racks));
         }
+    }
+
+    private static List<IReadOnlyList<int>> Plan(
+        IEnumerable<IReadOnlyList<int>> current, SortedDictionary<int, string> racks)
+    {
+        var brokers = Enumerable.Range(0, 9)
+            .Select(id => new BrokerLayout(id, racks.GetValueOrDefault(id), [new("/data")]));
+        var partitions = current.Select((replicas, index) =>
+            new PartitionLayout(new("t", index), [.. replicas.Select(id => new ReplicaLayout(id, "/data", 1))]));
+        var goal = new BalanceGoal { Brokers = [.. racks.Keys], IsByCount = true };
+        return
+        [
+            .. ReplicaPlanner.Plan(new([.. brokers], [.. partitions]), goal).After
+                .Select(it => (IReadOnlyList<int>)[.. it.Replicas.Select(one => one.Broker)]),
+        ];
     }
 
     private static SortedDictionary<int, string> Racks(int brokers, int racks) =>

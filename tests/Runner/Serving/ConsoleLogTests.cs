@@ -22,8 +22,8 @@ public sealed class ConsoleLogTests
     public void An_offline_log_is_told_with_its_reason() =>
         Assert.Equal(
             "warning: partition 2 of 'orders' is offline here: log directory /data is full. Unless other "
-                + "brokers have its records, clients get KAFKA_STORAGE_ERROR for it; repair the disk or the "
-                + "file and restart the broker.\n",
+                + "brokers have its records, clients get KAFKA_STORAGE_ERROR for it. `testbed health` says "
+                + "what to do.\n",
             Told(new LogWentOffline(Partition, "log directory /data is full")));
 
     [Fact]

@@ -23,6 +23,11 @@ internal sealed class MaintainCommand(ClientFlags client, Output output)
     private readonly Argument<int[]> _nodes =
         new("id") { Description = "The nodes' ids.", Arity = ArgumentArity.OneOrMore };
 
+    private readonly Option<bool> _isDown = new("--cluster-is-down")
+    {
+        Description = "Goes on if the cluster does not answer, so that the ids cannot be checked.",
+    };
+
     private delegate EngineTask Procedure(Procedures procedures, ParseResult parsed);
 
     public static Command Build(Output output)
@@ -83,7 +88,7 @@ internal sealed class MaintainCommand(ClientFlags client, Output output)
         };
         var command = new Command("add", "Starts a new node, and gives a broker its share of the replicas.")
         {
-            _node, _flags.Start, listener, onlyJoins, _flags.Throttle,
+            _node, _flags.Start, listener, onlyJoins, _flags.Throttle, _flags.IgnoreRacks,
         };
         command.Validators.Add(result =>
         {
@@ -99,16 +104,16 @@ internal sealed class MaintainCommand(ClientFlags client, Output output)
     }
 
     private Command Drain() => Complete(
-        new("drain", "Moves all replicas away from a broker, which stays in the cluster.")
+        new("drain", "Moves all replicas away from a broker, and cordons it until it is added again.")
         {
-            _node, _flags.Throttle,
+            _node, _flags.Throttle, _flags.IgnoreRacks,
         },
         (procedures, parsed) => procedures.Drain(parsed.GetValue(_node)));
 
     private Command Remove() => Complete(
         new("remove", "Drains a node, removes it from the voters, stops it and unregisters it.")
         {
-            _node, _flags.Stop, _flags.Throttle,
+            _node, _flags.Stop, _flags.Throttle, _flags.IgnoreRacks,
         },
         (procedures, parsed) => procedures.Remove(parsed.GetValue(_node)));
 
@@ -122,7 +127,7 @@ internal sealed class MaintainCommand(ClientFlags client, Output output)
         return Complete(
             new("replace-disk", "Restarts a node with an empty disk, if the other nodes have its data.")
             {
-                _node, _flags.Stop, _flags.ReplaceDisk, _flags.Start, knowsId,
+                _node, _flags.Stop, _flags.ReplaceDisk, _flags.Start, knowsId, _flags.Throttle,
             },
             (procedures, parsed) => procedures.ReplaceDisk(parsed.GetValue(_node), parsed.GetValue(knowsId)));
     }
@@ -130,23 +135,16 @@ internal sealed class MaintainCommand(ClientFlags client, Output output)
     private Command Backup() => Complete(
         new("backup", "Stops all nodes, saves the directories of each, and starts them again.")
         {
-            _nodes, _flags.Stop, _flags.Backup, _flags.Start,
+            _nodes, _flags.Stop, _flags.Backup, _flags.Start, _isDown,
         },
-        (procedures, parsed) => procedures.Backup(Nodes(parsed)));
+        (procedures, parsed) => procedures.Backup(Nodes(parsed), parsed.GetValue(_isDown)));
 
-    private Command Restore()
-    {
-        var isDown = new Option<bool>("--cluster-is-down")
+    private Command Restore() => Complete(
+        new("restore", "Stops all nodes, restores the directories of each, and only then starts them.")
         {
-            Description = "Goes on if the cluster does not answer, so that the ids cannot be checked.",
-        };
-        return Complete(
-            new("restore", "Stops all nodes, restores the directories of each, and only then starts them.")
-            {
-                _nodes, _flags.Stop, _flags.Restore, _flags.Start, isDown,
-            },
-            (procedures, parsed) => procedures.Restore(Nodes(parsed), parsed.GetValue(isDown)));
-    }
+            _nodes, _flags.Stop, _flags.Restore, _flags.Start, _isDown,
+        },
+        (procedures, parsed) => procedures.Restore(Nodes(parsed), parsed.GetValue(_isDown)));
 
     private int[] Nodes(ParseResult parsed) => [.. parsed.GetRequiredValue(_nodes).Distinct()];
 
@@ -163,6 +161,10 @@ internal sealed class MaintainCommand(ClientFlags client, Output output)
 
     private Command Complete(Command command, Procedure procedure)
     {
+        if (command.Options.Contains(_flags.Stop) || command.Options.Contains(_flags.Start))
+        {
+            command.Add(_flags.CommandWait);
+        }
         Array.ForEach<Option>([_flags.Wait, _flags.Ignore, _flags.DryRun, _flags.Json], command.Add);
         command.SetAction((parsed, cancel) => Run(procedure, parsed, cancel));
         return command;

@@ -32,7 +32,7 @@ internal sealed class ProcedureFlags
 
     public Option<long?> Throttle { get; } = new("--throttle")
     {
-        Description = "The limit for moving replicas, in bytes a second. Default: 50000000.",
+        Description = "The limit for moving or verifying replicas, in bytes a second. Default: 50000000.",
         HelpName = "bytes",
         CustomParser = NumberFlag.Between(1, long.MaxValue),
     };
@@ -43,6 +43,16 @@ internal sealed class ProcedureFlags
         HelpName = "seconds",
         CustomParser = NumberFlag.Between(0, int.MaxValue),
     };
+
+    public Option<int?> CommandWait { get; } = new("--command-wait")
+    {
+        Description = "The time after which a command that stops or starts a node is ended. Default: 3600.",
+        HelpName = "seconds",
+        CustomParser = NumberFlag.Between(1, int.MaxValue / (int)MsPerSecond),
+    };
+
+    public Option<bool> IgnoreRacks { get; } =
+        new("--disable-rack-aware") { Description = "Plans as if the brokers had no racks." };
 
     public Option<string[]> Ignore { get; } = new("--ignore")
     {
@@ -62,6 +72,8 @@ internal sealed class ProcedureFlags
         {
             WaitMs = parsed.GetValue(Wait) * MsPerSecond ?? usual.WaitMs,
             ThrottleBytesPerSecond = parsed.GetValue(Throttle) ?? usual.ThrottleBytesPerSecond,
+            CommandMs = parsed.GetValue(CommandWait) * MsPerSecond ?? usual.CommandMs,
+            IgnoresRacks = parsed.GetValue(IgnoreRacks),
             IgnoredKinds = parsed.GetValue(Ignore) ?? [],
             IsDryRun = parsed.GetValue(DryRun),
         };

@@ -65,6 +65,10 @@ internal sealed class ProcedurePrinter(Output output, bool isDryRun) : IProcedur
     public void OnInterrupted(bool isJson)
     {
         const string Reason = "the procedure is interrupted. The same command continues it";
+        if (!_stopped.IsEmpty)
+        {
+            OnNote($"these nodes may still be stopped: {string.Join(", ", _stopped.Keys.Order())}");
+        }
         Print("interrupted", Reason, isJson);
         Say(Reason);
     }
@@ -72,10 +76,6 @@ internal sealed class ProcedurePrinter(Output output, bool isDryRun) : IProcedur
     private void Print(string? cause, string? reason, bool isJson)
     {
         _progress.Clear();
-        if (cause is not null && !_stopped.IsEmpty)
-        {
-            OnNote($"these nodes may still be stopped: {string.Join(", ", _stopped.Keys.Order())}");
-        }
         if (isJson)
         {
             output.PrintJson(new

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.ComponentModel;
 using System.Diagnostics;
@@ -7,12 +8,13 @@ using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Maintenance.Procedures;
 using Testbed.Operations.Sessions;
+using Testbed.Runner.Commands.Cluster.Maintenance;
 using Testbed.Runner.Commands.Terminal;
 
 namespace Testbed.Runner.Commands.Cluster;
 
 /// <summary>Runs the operator's shell commands, each with the node's id as $1.</summary>
-/// <remarks>After an interruption, the running command gets SIGTERM, and no action ends any more.</remarks>
+/// <remarks>After an interruption, the running command is ended, and no action completes any more.</remarks>
 internal sealed class ShellNodeControl(
     ClientSession session,
     ClusterClient cluster,
@@ -25,7 +27,9 @@ internal sealed class ShellNodeControl(
     /// </summary>
     private const string Launch = """exec sh -c "$0" hook "$1" >&2""";
 
-    public EngineOp<string?> Run(NodeAction action, int node)
+    private const long GraceMs = 10_000;
+
+    public EngineOp<string?> Run(NodeAction action, int node, long? limitMs)
     {
         var ended = new EngineOp<string?>(cluster.Shard);
         if (action == NodeAction.Stop)
@@ -34,7 +38,7 @@ internal sealed class ShellNodeControl(
         }
         _ = Task.Run(async () =>
         {
-            var failure = await Run(commands[action], node);
+            var failure = await Execute(action, node, limitMs);
             if (interrupted.IsCancellationRequested)
             {
                 return;
@@ -48,13 +52,39 @@ internal sealed class ShellNodeControl(
         return ended;
     }
 
-    private async Task<string?> Run(string command, int node)
+    private static async Task<bool> Ends(Task exited, long? limitMs)
     {
+        var limit = TimeSpan.FromMilliseconds(limitMs ?? Timeout.Infinite);
+        await exited.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return exited.IsCompleted;
+    }
+
+    /// <summary>A child of the command that starts a node may be that node.</summary>
+    private static void End(Process shell, NodeAction action)
+    {
+        foreach (var id in action == NodeAction.Start ? [shell.Id] : ProcessTree.Of(shell.Id))
+        {
+            Sigterm.TrySend(id);
+        }
+    }
+
+    private async Task<string?> Execute(NodeAction action, int node, long? limitMs)
+    {
+        var command = commands[action];
         try
         {
             using var shell = Process.Start("sh", ["-c", Launch, command, $"{node}"]);
-            await using var forwarding = interrupted.Register(() => Sigterm.TrySend(shell.Id));
-            await shell.WaitForExitAsync(CancellationToken.None);
+            await using var forwarding = interrupted.Register(() => End(shell, action));
+            var exited = shell.WaitForExitAsync(CancellationToken.None);
+            if (!await Ends(exited, limitMs))
+            {
+                End(shell, action);
+                if (!await Ends(exited, GraceMs))
+                {
+                    shell.Kill(entireProcessTree: action != NodeAction.Start);
+                }
+                return $"this command has not ended within --command-wait for node {node}: {command}";
+            }
             return shell.ExitCode == 0
                 ? null
                 : $"this command has failed for node {node}: {command} (exit code {shell.ExitCode})";

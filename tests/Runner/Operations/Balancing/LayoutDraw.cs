@@ -25,9 +25,9 @@ internal sealed class LayoutDraw(int seed)
             var goal = Goal(brokers);
             try
             {
-                return (layout, goal, SizePlanner.Plan(layout, goal));
+                return (layout, goal, ReplicaPlanner.Plan(layout, goal));
             }
-            catch (CommandException)
+            catch (MaintenanceException)
                 when (attempt < 100 && (goal.Drains.Count > 0 || goal.Brokers is not null))
             {
                 // Only a drain can be impossible.

@@ -38,7 +38,7 @@ internal static class Layouts
         [.. plan.Brokers.Select(broker => plan.After.Count(one => one.Replicas[0].Broker == broker.Id))];
 
     public static string Text(this BalancePlan plan) =>
-        Output.Json(ReplicaList.JsonOf(plan.Proposed()));
+        Output.Json(ReplicaList.JsonOf(new BalanceReport(plan).Proposed()));
 
     private static IEnumerable<ReplicaLayout> HeldAfter(this BalancePlan plan, int broker) =>
         plan.After.SelectMany(static one => one.Replicas).Where(one => one.Broker == broker);

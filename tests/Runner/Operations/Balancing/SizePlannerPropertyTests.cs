@@ -61,7 +61,7 @@ public sealed class SizePlannerPropertyTests
     {
         var (_, goal, plan) = new LayoutDraw(seed.Item).Planned();
 
-        var proposed = plan.Proposed();
+        var proposed = new BalanceReport(plan).Proposed();
         Assert.All(plan.Before.Zip(plan.After).Where(pair => proposed.ContainsKey(pair.First.Name)), pair =>
         {
             Assert.False(pair.First.IsMoving);
@@ -75,7 +75,7 @@ public sealed class SizePlannerPropertyTests
     {
         var (layout, _, _) = new LayoutDraw(seed.Item).Planned();
 
-        var plan = SizePlanner.Plan(layout, new());
+        var plan = ReplicaPlanner.Plan(layout, new());
 
         Assert.InRange(plan.BytesAfter().Max(), 0, (plan with { After = plan.Before }).BytesAfter().Max());
     }
@@ -95,7 +95,7 @@ public sealed class SizePlannerPropertyTests
             ],
         });
 
-        Assert.Empty(SizePlanner.Plan(new([.. brokers], plan.After), goal).Proposed());
+        Assert.Empty(ReplicaPlanner.Plan(new([.. brokers], plan.After), goal).Changes);
     }
 
     [SeededProperty(MaxTest = Runs)]
@@ -105,6 +105,6 @@ public sealed class SizePlannerPropertyTests
 
         var reversed = new ClusterLayout([.. layout.Brokers.Reverse()], [.. layout.Partitions.Reverse()]);
 
-        Assert.Equal(plan.Text(), SizePlanner.Plan(reversed, goal).Text());
+        Assert.Equal(plan.Text(), ReplicaPlanner.Plan(reversed, goal).Text());
     }
 }

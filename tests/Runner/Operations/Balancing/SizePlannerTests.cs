@@ -90,7 +90,7 @@ public sealed class SizePlannerTests
 
         var plan = Plan(Brokers(".."), all, new() { Topics = new HashSet<string> { "free" } });
 
-        Assert.Equal(Enumerable.Repeat("free", 4), plan.Proposed().Keys.Select(static one => one.Topic));
+        Assert.Equal(Enumerable.Repeat("free", 4), new BalanceReport(plan).Proposed().Keys.Select(static one => one.Topic));
     }
 
     [Fact]
@@ -143,9 +143,9 @@ public sealed class SizePlannerTests
 
         Assert.Equal(
             ["2,1 any,/b", "2,1 any,/c", "2,1 any,/c"],
-            plan.Proposed().Values.Select(static one =>
+            new BalanceReport(plan).Proposed().Values.Select(static one =>
                 $"{string.Join(',', one.Replicas)} {string.Join(',', one.Directories)}"));
-        Assert.All(plan.Current().Values, static one => Assert.Equal(["any", "/a"], one.Directories));
+        Assert.All(new BalanceReport(plan).Current().Values, static one => Assert.Equal(["any", "/a"], one.Directories));
     }
 
     [Theory]
@@ -200,9 +200,9 @@ public sealed class SizePlannerTests
 
     private static BalancePlan Plan(
         List<BrokerLayout> brokers, List<PartitionLayout> partitions, BalanceGoal? goal = null) =>
-        SizePlanner.Plan(new(brokers, partitions), goal ?? new());
+        ReplicaPlanner.Plan(new(brokers, partitions), goal ?? new());
 
     private static string Refusal(
         List<BrokerLayout> brokers, List<PartitionLayout> partitions, string drain) =>
-        Assert.Throws<CommandException>(() => Plan(brokers, partitions, Drain(drain))).Message;
+        Assert.Throws<MaintenanceException>(() => Plan(brokers, partitions, Drain(drain))).Message;
 }

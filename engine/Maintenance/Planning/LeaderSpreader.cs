@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Runner.Commands.Partitions;
+namespace Testbed.Maintenance.Planning;
 
 /// <summary>
 /// Chooses the preferred leaders of the partitions that move anyway. It evens out both the number and the
@@ -13,17 +13,19 @@ internal sealed class LeaderSpreader
 {
     private readonly Dictionary<int, (long Count, long Bytes)> _led = [];
     private readonly long _meanBytes;
+    private readonly bool _isByCount;
 
-    private LeaderSpreader(List<PartitionLayout> partitions)
+    private LeaderSpreader(List<PartitionLayout> partitions, bool isByCount)
     {
+        _isByCount = isByCount;
         _meanBytes = Math.Max(1, partitions.Sum(SizeOf) / Math.Max(1, partitions.Count));
         partitions.ForEach(one => Count(one, 1));
     }
 
     /// <summary>Replaces the partitions at these indexes. Each change lowers a sum of squares.</summary>
-    public static void Spread(List<PartitionLayout> partitions, List<int> moved)
+    public static void Spread(List<PartitionLayout> partitions, List<int> moved, bool isByCount)
     {
-        var spreader = new LeaderSpreader(partitions);
+        var spreader = new LeaderSpreader(partitions, isByCount);
         for (var isImproved = true; isImproved;)
         {
             isImproved = false;
@@ -36,8 +38,8 @@ internal sealed class LeaderSpreader
         }
     }
 
-    private static long SizeOf(PartitionLayout partition) =>
-        partition.Replicas.Max(static one => one.SizeBytes);
+    private long SizeOf(PartitionLayout partition) =>
+        _isByCount ? 0 : partition.Replicas.Max(static one => one.SizeBytes);
 
     /// <summary>The present leader wins a tie. An offline replica leads only if it did before.</summary>
     private PartitionLayout WithBestLeader(PartitionLayout partition)

@@ -1,8 +1,8 @@
 using System.Collections.Generic;
 
-namespace Testbed.Runner.Commands.Partitions;
+namespace Testbed.Maintenance.Planning;
 
-/// <summary>The purpose of a plan by size.</summary>
+/// <summary>The purpose of a plan.</summary>
 internal sealed record BalanceGoal
 {
     public const int TolerancePercentDefault = 10;
@@ -17,6 +17,11 @@ internal sealed record BalanceGoal
 
     /// <summary>The topics that may move; null for all. The bytes of other topics still count.</summary>
     public IReadOnlySet<string>? Topics { get; init; }
+
+    /// <summary>If true, the plan evens out the number of replicas instead of their bytes.</summary>
+    public bool IsByCount { get; init; }
+
+    public bool IgnoresRacks { get; init; }
 
     /// <summary>How far the bytes of a broker may be from the mean.</summary>
     public int TolerancePercent { get; init; } = TolerancePercentDefault;

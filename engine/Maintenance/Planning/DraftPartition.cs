@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Runner.Commands.Partitions;
+namespace Testbed.Maintenance.Planning;
 
 /// <summary>A partition while a plan is made. A move also updates the brokers and directories.</summary>
 internal sealed class DraftPartition
@@ -36,6 +36,14 @@ internal sealed class DraftPartition
     public IReadOnlyList<DraftReplica> Replicas => _replicas;
 
     public bool HasNewBroker => Array.Exists(_replicas, one => IndexOf(_original, one.Broker) < 0);
+
+    /// <summary>A reassignment ends only when all replicas are in sync, also those that stay.</summary>
+    public bool CanComplete => Layout is { HasLeader: true, IsMoving: false }
+        && Array.TrueForAll(_replicas, static one => one.Directory is not null);
+
+    /// <summary>A replica leaves its rack only for one with fewer replicas of the partition.</summary>
+    public bool Fits(DraftBroker from, DraftBroker to) =>
+        IndexOf(to) < 0 && (from.Rack == to.Rack || CountIn(to.Rack) < CountIn(from.Rack));
 
     /// <summary>Returns the index of the broker's replica, or -1.</summary>
     public int IndexOf(DraftBroker broker) => IndexOf(_replicas, broker);

@@ -1,18 +1,18 @@
 using System;
 using System.Linq;
-using Testbed.Operations;
 
-namespace Testbed.Runner.Commands.Partitions;
+namespace Testbed.Maintenance.Planning;
 
 /// <summary>
-/// Plans moves by the sizes of replicas. It does no I/O, and the order of its input has no effect.
+/// Plans the moves of `reassign-partitions` and `maintain` within the free space, the racks and the cordons.
+/// It does no I/O, and the order of its input has no effect.
 /// </summary>
-internal static class SizePlanner
+internal static class ReplicaPlanner
 {
     /// <summary>A partition is light if this many of its size fit into a partition of mean size.</summary>
     private const int LightRatio = 100;
 
-    /// <summary>Throws a <see cref="CommandException"/> if a drain is impossible.</summary>
+    /// <summary>Throws a <see cref="MaintenanceException"/> if a drain is impossible.</summary>
     public static BalancePlan Plan(ClusterLayout layout, BalanceGoal goal)
     {
         var brokers = layout.Brokers.OrderBy(static one => one.Id).Select(one => new DraftBroker(one, goal))
@@ -27,17 +27,22 @@ internal static class SizePlanner
             .OrderByDescending(static one => one.SizeBytes).ThenBy(static one => one.Layout.Name.Partition)
             .ToList();
         var lightBytesMax = chosen.Sum(static one => one.SizeBytes) / Math.Max(1, chosen.Count) / LightRatio;
-        chosen.ForEach(one => one.IsLight = one.SizeBytes <= lightBytesMax);
+        chosen.ForEach(one => one.IsLight = goal.IsByCount || one.SizeBytes <= lightBytesMax);
 
         var members = brokers.FindAll(static one => one.IsMember);
         DrainPlanner.Drain(chosen, members);
-        if (goal.Drains.Count == 0)
+        if (goal.IsByCount)
+        {
+            new CountLeveler(chosen, members).Level();
+        }
+        else if (goal.Drains.Count == 0)
         {
             new ByteLeveler(chosen, members).Level(goal.TolerancePercent);
         }
         var after = partitions.ConvertAll(static one => one.Result());
-        var moved = Enumerable.Range(0, after.Count).Where(index => partitions[index].HasNewBroker).ToList();
-        LeaderSpreader.Spread(after, moved);
+        var open = Enumerable.Range(0, after.Count).Where(index => partitions[index].HasNewBroker
+            || (goal.IsByCount && partitions[index] is { IsLight: true, CanComplete: true }));
+        LeaderSpreader.Spread(after, [.. open], goal.IsByCount);
         return new(
             brokers.ConvertAll(static one => one.Layout),
             partitions.ConvertAll(static one => one.Layout),

@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Runner.Commands.Partitions;
+namespace Testbed.Maintenance.Planning;
 
 /// <summary>A broker with the load that it has under the moves that are planned so far.</summary>
 internal sealed class DraftBroker

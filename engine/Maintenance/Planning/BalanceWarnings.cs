@@ -2,9 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Runner.Commands.Partitions;
+namespace Testbed.Maintenance.Planning;
 
-/// <summary>Says what a finished plan by size leaves undone.</summary>
+/// <summary>Says what a finished plan leaves undone.</summary>
 internal static class BalanceWarnings
 {
     public static IEnumerable<string> Of(
@@ -29,7 +29,7 @@ internal static class BalanceWarnings
         {
             yield return warning;
         }
-        if (goal.Drains.Count == 0 && Outliers(brokers, goal.TolerancePercent) is [_, ..] ids)
+        if (goal is { Drains: [], IsByCount: false } && Outliers(brokers, goal.TolerancePercent) is [_, ..] ids)
         {
             yield return $"brokers stay more than {goal.TolerancePercent} % from the mean (ids "
                 + $"{string.Join(',', ids)}). No further move helps, because of large partitions, racks, "

@@ -1,10 +1,12 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Foundation;
+using Testbed.Maintenance.Planning;
 using Testbed.Runner.Commands.Terminal;
 
 namespace Testbed.Runner.Commands.Partitions;
 
-/// <summary>Shows the load of each broker and directory before and after a plan.</summary>
+/// <summary>Shows a plan's assignments, and the load of each broker and directory with it.</summary>
 internal sealed class BalanceReport(BalancePlan plan)
 {
     private readonly Loads _before = new(plan.Before);
@@ -12,6 +14,13 @@ internal sealed class BalanceReport(BalancePlan plan)
     private readonly List<ReplicaLayout> _moves = [.. plan.Moves];
 
     private long BytesToCopy => _moves.Sum(static one => one.SizeBytes);
+
+    /// <summary>Returns the assignment of the partitions that change.</summary>
+    public SortedDictionary<TopicPartition, ReplicaList> Proposed() => Differences(plan.Changes);
+
+    /// <summary>Returns the assignment that undoes the moves.</summary>
+    public SortedDictionary<TopicPartition, ReplicaList> Current() =>
+        Differences(plan.Changes.Select(static one => (one.Second, one.First)));
 
     public IEnumerable<string> Lines()
     {
@@ -57,6 +66,20 @@ internal sealed class BalanceReport(BalancePlan plan)
         }),
         plan.Warnings,
     };
+
+    /// <summary>Names a directory only for a replica that moves, and whose broker has several.</summary>
+    private SortedDictionary<TopicPartition, ReplicaList> Differences(
+        IEnumerable<(PartitionLayout From, PartitionLayout To)> changes)
+    {
+        var several = plan.Brokers.Where(static one => one.Directories.Count > 1)
+            .Select(static one => one.Id).ToHashSet();
+        return new(changes.ToDictionary(static one => one.To.Name, one => new ReplicaList(
+            [.. one.To.Replicas.Select(static it => it.Broker)],
+            [.. one.To.Replicas.Select(it => PathOf(it, one.From) ?? ReplicaList.AnyDirectory)])));
+
+        string? PathOf(ReplicaLayout replica, PartitionLayout from) =>
+            several.Contains(replica.Broker) && !from.Replicas.Contains(replica) ? replica.Path : null;
+    }
 
     private string[] Cells(int broker, string? path)
     {

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Runner.Commands.Partitions;
+namespace Testbed.Maintenance.Planning;
 
 /// <summary>
 /// Moves replicas from full brokers to empty ones, until no single move helps a broker that is outside the
@@ -23,7 +23,7 @@ internal sealed class ByteLeveler
     public ByteLeveler(List<DraftPartition> largestFirst, List<DraftBroker> members)
     {
         _members = members;
-        _movable = largestFirst.FindAll(static one => !one.IsLight && CanComplete(one));
+        _movable = largestFirst.FindAll(static one => !one.IsLight && one.CanComplete);
         _movable.Reverse();
         _held = members.ToDictionary(static one => one, static _ => new List<int>());
         for (var index = 0; index < _movable.Count; index++)
@@ -55,11 +55,6 @@ internal sealed class ByteLeveler
             }
         }
     }
-
-    /// <summary>A reassignment ends only when all replicas are in sync, also those that stay.</summary>
-    private static bool CanComplete(DraftPartition partition) =>
-        partition.Layout is { HasLeader: true, IsMoving: false }
-        && partition.Replicas.All(static one => one.Directory is not null);
 
     /// <summary>Looks for a move, first from the fullest broker to the emptiest.</summary>
     private (int Index, DraftBroker From, DraftBroker To)? Find(int tolerancePermille)
@@ -115,11 +110,8 @@ internal sealed class ByteLeveler
         return null;
     }
 
-    /// <summary>A replica leaves its rack only for one with fewer replicas of the partition.</summary>
     private static bool CanMove(DraftPartition partition, DraftBroker from, DraftBroker to) =>
-        partition.IndexOf(to) < 0
-        && (from.Rack == to.Rack || partition.CountIn(to.Rack) < partition.CountIn(from.Rack))
-        && partition.Replicas[partition.IndexOf(from)].SizeBytes > 0;
+        partition.Fits(from, to) && partition.Replicas[partition.IndexOf(from)].SizeBytes > 0;
 
     private int CountUpTo(List<int> held, long sizeBytes)
     {

@@ -1,8 +1,8 @@
 using System.Collections.Generic;
 using System.Linq;
-using Testbed.Operations;
+using Testbed.Maintenance.Queries;
 
-namespace Testbed.Runner.Commands.Partitions;
+namespace Testbed.Maintenance.Planning;
 
 /// <summary>
 /// Moves all replicas off the drained brokers and directories, or throws with the reason why it cannot.
@@ -14,12 +14,13 @@ internal static class DrainPlanner
     {
         foreach (var drain in drains)
         {
-            var broker = brokers.Find(one => one.Id == drain.Broker) ?? throw new CommandException(
+            var broker = brokers.Find(one => one.Id == drain.Broker) ?? throw new MaintenanceException(
+                StopCause.NoSuchNode,
                 $"the cluster has no broker {drain.Broker}; its brokers are {Ids(brokers)}");
             if (drain.Path is not null && !broker.IsDrained && Obstacle(drain, broker.Layout) is { } obstacle)
             {
-                throw new CommandException(
-                    $"{drain.Path} of broker {broker.Id} cannot be drained: {obstacle}");
+                throw new MaintenanceException(
+                    StopCause.MovesStuck, $"{drain.Path} of broker {broker.Id} cannot be drained: {obstacle}");
             }
         }
     }
@@ -57,7 +58,8 @@ internal static class DrainPlanner
                 var place = $"{directory.Layout.Path} of broker {broker.Id}";
                 RequireRest(partition, place);
                 var to = broker.DirectoryFor(sizeBytes, partition.IsLight)
-                    ?? throw Impossible(partition, place, LackOfDirectories(broker, sizeBytes));
+                    ?? throw Impossible(
+                        partition, place, (StopCause.NoRoom, LackOfDirectories(broker, sizeBytes)));
                 partition.Move(index, to);
             }
         }
@@ -82,8 +84,8 @@ internal static class DrainPlanner
         RequireRest(partition, place);
         if (!partition.Layout.HasLeader)
         {
-            throw Impossible(
-                partition, place, $"it has no leader to copy from. Start its brokers {Ids(before)}");
+            var reason = $"it has no leader to copy from. Start its brokers {Ids(before)}";
+            throw Impossible(partition, place, (StopCause.MovesStuck, reason));
         }
         foreach (var from in drained)
         {
@@ -98,19 +100,17 @@ internal static class DrainPlanner
         if (has.Count < had.Count)
         {
             var lost = string.Join(" or ", had.Except(has));
-            throw Impossible(
-                partition,
-                place,
-                $"it would span {has.Count} of its {had.Count} racks, because no broker in rack {lost} can "
-                    + "take it. Add a broker or free some space there, or add --disable-rack-aware");
+            var reason = $"it would span {has.Count} of its {had.Count} racks, because no broker in rack "
+                + $"{lost} can take it. Add a broker or free some space there, or add --disable-rack-aware";
+            throw Impossible(partition, place, (StopCause.LosesRack, reason));
         }
     }
 
-    private static string LackOfBrokers(DraftPartition partition, List<DraftBroker> members)
+    private static (StopCause, string) LackOfBrokers(DraftPartition partition, List<DraftBroker> members)
     {
         var others = members.FindAll(one => partition.IndexOf(one) < 0);
         var open = others.FindAll(static one => one.Directories.Exists(static it => it.IsOpen));
-        return others.Count == 0
+        var reason = others.Count == 0
             ? $"no further broker is available for its {partition.Replicas.Count} replicas. Add or start a "
                 + "broker, or first lower the number of replicas with a file of your own"
             : open.Count == 0
@@ -118,19 +118,22 @@ internal static class DrainPlanner
                     + "cordoned.log.dirs, or add a broker"
                 : $"broker {Ids(open)} would have no room for its {partition.SizeBytes / 1e6:F1} MB. Free "
                     + "some space, or add a disk or a broker";
+        return (others.Count == 0 ? StopCause.TooFewBrokers : StopCause.NoRoom, reason);
     }
 
     private static void RequireRest(DraftPartition partition, string place)
     {
         if (partition.Layout.IsMoving)
         {
-            throw Impossible(
-                partition, place, "it is being moved. Wait until that has ended, or stop it with --cancel");
+            const string Reason = "it is being moved. Wait until that has ended, or stop it with testbed "
+                + "reassign-partitions --cancel";
+            throw Impossible(partition, place, (StopCause.MovesStuck, Reason));
         }
     }
 
-    private static CommandException Impossible(DraftPartition partition, string place, string reason) =>
-        new($"{partition.Layout.Name} cannot leave {place}: {reason}");
+    private static MaintenanceException Impossible(
+        DraftPartition partition, string place, (StopCause Cause, string Words) reason) =>
+        new(reason.Cause, $"{partition.Layout.Name} cannot leave {place}: {reason.Words}");
 
     private static List<string> Racks(IEnumerable<DraftBroker> brokers) =>
         [.. brokers.Select(static one => one.Rack).OfType<string>().Distinct()];

@@ -4,11 +4,12 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Maintenance.Health;
+using Testbed.Maintenance.Queries;
 using Testbed.Wire;
 using StoredCopies = System.Linq.ILookup<
     Testbed.Foundation.TopicPartition, (int Broker, string Path, Testbed.Client.StoredReplica Replica)>;
 
-namespace Testbed.Runner.Commands.Partitions;
+namespace Testbed.Maintenance.Planning;
 
 /// <summary>A cluster's responses about its replicas, from which the layout follows.</summary>
 /// <param name="Brokers">The registered brokers.</param>
@@ -21,6 +22,65 @@ internal sealed record LayoutSurvey(
 {
     /// <summary>The partitions that brokers store, but that the metadata does not show.</summary>
     public int HiddenCount => Copies().Count(one => !Partitions.ContainsKey(one.Key));
+
+    /// <summary>Asks the cluster. A broker that is to be emptied need not describe its directories.</summary>
+    /// <exception cref="MaintenanceException">The cluster does not answer.</exception>
+    public static async EngineTask<LayoutSurvey> Ask(ClusterQueries queries, BalanceGoal goal)
+    {
+        const long TimeoutMs = ClusterQueries.TimeoutMs;
+        var admin = queries.Admin;
+        var described = queries.Require(await admin.DescribeCluster(TimeoutMs, withFenced: true)).Brokers;
+        var running = described.Where(static it => !it.IsFenced).ToList();
+        var answers = await ClusterQueries.AskEach(running, it => admin.LogDirectories.Describe(it.Id, TimeoutMs));
+        var brokers = described.Except(running).Select(static it => new SurveyedBroker(it.Id.Value, it.Rack, []))
+            .ToList();
+        foreach (var (broker, answer) in running.Zip(answers))
+        {
+            if (answer is { Value: null or [] } && !goal.Drains.Contains(new(broker.Id.Value)))
+            {
+                var reason = answer.IsOk ? "it reports none" : queries.WordsOf(answer).TrimEnd('.');
+                throw new MaintenanceException(
+                    StopCause.Unknown,
+                    $"the log directories of broker {broker.Id} are unknown: {reason}. Nothing was planned; "
+                        + "see testbed health");
+            }
+            brokers.Add(new(broker.Id.Value, broker.Rack, answer.Value ?? []));
+        }
+        var partitions = (await queries.Topics()).SelectMany(
+            static topic => topic.Partitions,
+            static (topic, it) => (Name: new TopicPartition(topic.Name, it.Index), Now: it));
+        var moves = queries.Require(await admin.Partitions.ListReassignments(TimeoutMs));
+        return new(
+            brokers,
+            partitions.ToDictionary(static it => it.Name, static it => it.Now),
+            moves.ToDictionary(static it => it.Partition));
+    }
+
+    /// <summary>Returns the cluster as it would be if the running reassignments were cancelled.</summary>
+    public LayoutSurvey WithoutMoves() => new(
+        Brokers,
+        Partitions.ToDictionary(static it => it.Key, it => it.Value with
+        {
+            Replicas = [.. it.Value.Replicas.Except(Running.GetValueOrDefault(it.Key)?.Adding ?? [])],
+        }),
+        new Dictionary<TopicPartition, ReassignmentDescription>());
+
+    /// <exception cref="MaintenanceException">Only some brokers that may get replicas have a rack.</exception>
+    public ClusterLayout Layout(BalanceGoal goal)
+    {
+        var members = Brokers.Where(it => it.Directories.Count > 0 && goal.Brokers?.Contains(it.Id) != false
+            && !goal.Drains.Contains(new(it.Id))).ToList();
+        var staysOnBrokers = goal.Drains.Count > 0 && goal.Drains.All(static it => it.Path is not null);
+        var hasRacks = members.Exists(static it => it.Rack is not null) && !goal.IgnoresRacks;
+        if (hasRacks && !staysOnBrokers && members.Find(static it => it.Rack is null) is { } without)
+        {
+            throw new MaintenanceException(
+                StopCause.MixedRacks,
+                $"broker {without.Id} has no rack, but others have. Set broker.rack, or add "
+                    + "--disable-rack-aware");
+        }
+        return Layout(hasRacks);
+    }
 
     public ClusterLayout Layout(bool hasRacks)
     {
@@ -37,7 +97,7 @@ internal sealed record LayoutSurvey(
         var brokers = Brokers.Select(one => new BrokerLayout(
             one.Id,
             hasRacks ? one.Rack : null,
-            [.. one.Directories.Select(it => LayoutOf(it, one, lacking[one.Id]))]));
+            [.. one.Directories.Select(it => LayoutOf(it, lacking[one.Id]))]));
         var unregistered = partitions.SelectMany(static one => one.Replicas, static (_, it) => it.Broker)
             .Except(Brokers.Select(static one => one.Id)).Select(static id => new BrokerLayout(id, null, []));
         return new([.. brokers, .. unregistered], partitions);
@@ -48,11 +108,11 @@ internal sealed record LayoutSurvey(
     /// free for a healthy cluster. A replica without a directory may appear in any.
     /// </summary>
     private static DirectoryLayout LayoutOf(
-        LogDirectoryDescription directory, SurveyedBroker broker, IEnumerable<ReplicaLayout> lacking) =>
+        LogDirectoryDescription directory, IEnumerable<ReplicaLayout> lacking) =>
         new(directory.Path)
         {
             IsOffline = directory.Error != ErrorCode.None,
-            IsCordoned = broker.Cordoned.Contains(directory.Path),
+            IsCordoned = directory.IsCordoned,
             RoomBytes = directory.UsableBytes
                 - ((directory.TotalBytes ?? 0) / 100 * HealthRules.UsablePercentMin)
                 - lacking.Where(one => one.Path is null || one.Path == directory.Path)
@@ -90,7 +150,4 @@ internal sealed record LayoutSurvey(
 
 /// <summary>A broker with its log directories. A fenced broker is not asked, and has none.</summary>
 internal sealed record SurveyedBroker(
-    int Id, string? Rack, IReadOnlyList<LogDirectoryDescription> Directories)
-{
-    public IReadOnlyList<string> Cordoned { get; init; } = [];
-}
+    int Id, string? Rack, IReadOnlyList<LogDirectoryDescription> Directories);

@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
 
-namespace Testbed.Runner.Commands.Partitions;
+namespace Testbed.Maintenance.Planning;
 
 /// <summary>The places and sizes of all replicas, as they are once the running moves have ended.</summary>
 /// <param name="Brokers">Every broker that is registered or has a replica.</param>
