@@ -61,6 +61,9 @@ internal sealed class Node
     /// <inheritdoc cref="PeerSilence.IsDeposed"/>
     internal bool IsDeposed => _context.Self.Silence.IsDeposed;
 
+    /// <summary>Whether a backup keeps compactions from beginning.</summary>
+    internal bool IsCompactionPaused => _context.Shard.Now < _context.Self.CompactsFrom;
+
     internal bool IsStopping => _isStopping;
 
     internal MetadataQuorum? Quorum => _quorum;
@@ -176,6 +179,7 @@ internal sealed class Node
         {
             Security = _context.Security.ToControllers,
             EmptyLogProblem = storage.EmptyLogProblem,
+            HasRegistered = storage.HasRegistered,
             FindsLeader = () => FormatProbe.FindLeader(
                 _context.Shard, OtherControllers(), _context.Security.ToControllers, _context.ClusterId),
             Incarnation = self.Incarnation,

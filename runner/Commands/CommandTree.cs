@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.Linq;
 using Testbed.Runner.Commands.Access;
+using Testbed.Runner.Commands.Backup;
 using Testbed.Runner.Commands.Cluster;
 using Testbed.Runner.Commands.Configs;
 using Testbed.Runner.Commands.Groups;
@@ -116,6 +117,7 @@ internal static class CommandTree
         UnregisterCommand.Build(output),
         UnregisterControllerCommand.Build(output),
         RelocateCommand.Build(output),
+        BackupCommand.Build(output),
         RestoreCommand.Build(output),
         StoreCommand.Build(output),
         MigrateCommand.Build(output),

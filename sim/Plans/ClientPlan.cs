@@ -28,6 +28,7 @@ namespace Testbed.Sim.Plans;
 [JsonDerivedType(typeof(QuorumAdminPlan), "quorum-admin")]
 [JsonDerivedType(typeof(MaintainerPlan), "maintainer")]
 [JsonDerivedType(typeof(HealthWatcherPlan), "health-watcher")]
+[JsonDerivedType(typeof(BackupTakerPlan), "backup-taker")]
 [JsonDerivedType(typeof(StaleLeaderPlan), "stale-leader")]
 [JsonDerivedType(typeof(StrangerPlan), "stranger")]
 [JsonDerivedType(typeof(TransactionalProducerPlan), "transactional-producer")]

@@ -116,6 +116,15 @@ internal enum MaintenanceKind
     RaiseLevel,
 }
 
+/// <summary>
+/// An operator who runs `testbed backup create` during the faults, and when they have ended.
+/// </summary>
+internal sealed record BackupTakerPlan : OperatorPlan
+{
+    /// <summary>The throttle. A low one lets compaction, retention and elections overtake a backup.</summary>
+    public long BytesPerSecond { get; init; } = long.MaxValue;
+}
+
 /// <summary>An operator who runs `testbed health` during the faults, and when they have ended.</summary>
 internal sealed record HealthWatcherPlan : OperatorPlan
 {

@@ -65,10 +65,11 @@ internal static class PlantedOperatorBugs
                 $"{Procedures}/ReplicaSpreader.cs",
                 "await AwaitMoves(except: without);\n        var now",
                 "var now"),
+            new($"{Procedures}/ReplicaSpreader.cs", "await AwaitMoves(except: broker);", ""),
             new(
-                $"{Procedures}/ReplicaSpreader.cs",
-                "(IReadOnlyList<int>)[.. it.Now.Replicas.Except(it.Now.Adding)]",
-                "(IReadOnlyList<int>)[.. it.Now.Replicas]"),
+                "engine/Maintenance/Planning/LayoutSurvey.cs",
+                "it.Value.Replicas.Except(Running.GetValueOrDefault(it.Key)?.Adding ?? [])",
+                "it.Value.Replicas"),
             new(
                 $"{Procedures}/ReplicaSpreader.cs",
                 "mayChangeFactor: false",
@@ -79,7 +80,7 @@ internal static class PlantedOperatorBugs
         // (cruise-control#1318).
         new("deleted-topic-fails-throttle-and-moves", ["V10"], [
             new(
-                "engine/Maintenance/Moves/ReassignmentThrottles.cs",
+                "engine/Maintenance/Queries/ClusterQueries.cs",
                 "is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition)",
                 "is not ErrorCode.None"),
         ]) { Replicas = 3 },
@@ -119,21 +120,16 @@ internal static class PlantedOperatorBugs
         new("disk-of-down-node-replaced-unchecked", ["V9"], [
             new(
                 $"{Procedures}/DiskProcedure.cs",
-                "RequireCopies(await run.Ask(() => IsrSurvey.Run(run.Queries)), node);",
+                "await _gate.RequireCopies(node);",
                 "if (now.IsMember(node) && now.Misses(node) && (KnowsClusterId || isContinued))\n"
                     + "{\n"
                     + "return;\n"
                     + "}\n"
-                    + "RequireCopies(await run.Ask(() => IsrSurvey.Run(run.Queries)), node);"),
-            new(
-                $"{Procedures}/DiskProcedure.cs",
-                "var wasStopped =",
-                "var wasDown = (await health.Look()).Misses(node);\n"
-                    + "var wasStopped ="),
+                    + "await _gate.RequireCopies(node);"),
             new(
                 $"{Procedures}/DiskProcedure.cs",
                 "() => Need(node)",
-                "async () => wasDown ? null : await Need(node)"),
+                "async () => isDown ? null : await Need(node)"),
         ]) { Replicas = 3 },
 
         // Resigning demands a voter, so the active controller crashes when it is removed from the quorum

@@ -58,8 +58,51 @@ internal static class PlantedProcedureBugs
             new(
                 $"{Procedures}/BackupProcedure.cs",
                 "mayFail: down.Contains(node));",
-                "mayFail: down.Contains(node));\nawait run.Control(copy, node);"),
-            new($"{Procedures}/BackupProcedure.cs", "    await run.Control(copy, node);", ""),
+                "mayFail: down.Contains(node));\nawait run.Commands.Run(copy, node);"),
+            new($"{Procedures}/BackupProcedure.cs", "    await run.Commands.Run(copy, node);", ""),
+        ]) { Replicas = 3 },
+
+        // After a failed command, the nodes that the procedure has stopped stay down.
+        new("failed-procedure-leaves-nodes-down", ["V10"], [
+            new($"{Procedures}/ProcedureRun.cs", "await Commands.StartOwed();", ""),
+        ]) { Replicas = 3 },
+
+        // A backup starts a node that it has found down, which may be half restored.
+        new("backup-starts-a-node-that-was-down", ["V10"], [
+            new($"{Procedures}/BackupProcedure.cs", "copy == NodeAction.Backup ? owed : ordered", "ordered"),
+        ]) { Replicas = 3 },
+
+        // A backup stops nodes without asking whether they would start again.
+        new("backup-stops-nodes-that-cannot-start", ["V9"], [
+            new($"{Procedures}/BackupProcedure.cs", ".RequireReturn(nodes,", ".RequireReturn([],"),
+        ]) { Replicas = 3 },
+
+        // A replica in the ISR counts as a copy, although nobody has read its files.
+        new("last-good-copy-erased", ["V9"], [
+            new($"{Procedures}/DiskProcedure.cs", "await _gate.VerifyCopies(node);", ""),
+        ]) { Replicas = 3 },
+
+        // A drain puts a partition's replicas into fewer racks.
+        new("drain-gives-up-a-rack", ["V9"], [
+            new("engine/Maintenance/Planning/DrainPlanner.cs", "has.Count < had.Count", "has.Count < 0"),
+        ]) { Replicas = 3 },
+
+        // A drained broker is not cordoned, and so gets the replicas of new topics.
+        new("drained-broker-gets-replicas", ["V10"], [
+            new($"{Procedures}/BrokerCordon.cs", "present.Value != All", "present.Value == All"),
+        ]) { Replicas = 3 },
+
+        // A procedure removes the operator's throttle together with its own.
+        new("operators-throttle-removed", ["V10"], [
+            new(
+                "engine/Maintenance/Moves/TemporaryThrottles.cs",
+                "LeaderRate, rates.Leader",
+                "LeaderRate, null"),
+        ]) { Replicas = 3 },
+
+        // The brokers tell their ends one after another, while commits go on.
+        new("backup-cut-without-a-hold", ["V13"], [
+            new("engine/Node/Requests/Admin/BackupCuts.cs", "(id, true)", "(id, false)"),
         ]) { Replicas = 3 },
     ];
 }

@@ -225,6 +225,11 @@ internal static class UndoneFixes
             new("sim/Strict/Causes/StoreNeeds.cs", "it.Manifests.IsDeposed", "false"),
         ]),
 
+        // A replica has moved to the disk that fails, and the controller judges it by its former disk.
+        new("moved-replica-judged-by-its-former-disk", ["I19"], [
+            new("engine/Node/Placement/PartitionLifecycle.cs", "partition.OnLossSuspected();", ""),
+        ]),
+
         // Two writers of dead letters displace each other's download for ever.
         new("dead-letter-download-displaced", ["share-end"], [
             new("engine/Node/DeadLetters/DeadLetterWriter.cs", "job.Download = source.Download;", ""),

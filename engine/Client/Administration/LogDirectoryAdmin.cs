@@ -64,6 +64,17 @@ public sealed class LogDirectoryAdmin(ClusterClient cluster)
             : result.With(static response => response.Scrub);
     }
 
+    /// <summary>Takes a step of a backup's cut. Kafka's response has no id.</summary>
+    internal async EngineTask<AdminResult<DescribeLogDirsResponseCut>> Cut(
+        NodeId broker, DescribeLogDirsRequestCut cut, long timeoutMs)
+    {
+        var request = new DescribeLogDirsRequest { Topics = [], Cut = cut };
+        var result = await Send<DescribeLogDirsResponse>(broker, request, timeoutMs);
+        return result.Value is { ErrorCode: not ErrorCode.None and var error }
+            ? AdminResult<DescribeLogDirsResponseCut>.Refused(error)
+            : result.With(static response => response.Cut);
+    }
+
     private async EngineTask<AdminResult<TResponse>> Send<TResponse>(
         NodeId broker, IRequest request, long timeoutMs)
         where TResponse : class, IResponse<TResponse>

@@ -82,7 +82,10 @@ internal sealed class ClusterScrub(string? topic, int? broker, long bytesPerSeco
             {
                 var why = result.IsOk ? "it runs Kafka or an earlier release" : queries.WordsOf(result);
                 _progress[index].IsDone = true;
-                return [new(id, null, $"it is not checked: {why}", IsRepaired: false) { IsUnable = result.IsOk }];
+                return
+                [
+                    new(id, null, $"it is not checked: {why}", IsRepaired: false) { IsUnable = result.IsOk },
+                ];
             }
             var now = _progress[index] = result.Value ?? _progress[index];
             OnProgress?.Invoke();

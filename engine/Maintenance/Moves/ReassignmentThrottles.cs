@@ -3,7 +3,6 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Maintenance.Queries;
-using Testbed.Wire;
 
 namespace Testbed.Maintenance.Moves;
 
@@ -16,7 +15,9 @@ internal sealed class ReassignmentThrottles(ClusterQueries queries)
     public const string Followers = "follower.replication.throttled.replicas";
     private const string DirectoryRate = "replica.alter.log.dirs.io.max.bytes.per.second";
 
-    /// <summary>Returns the two lists of each topic: the present replicas send, and the new ones receive.</summary>
+    /// <summary>
+    /// Returns the two lists of each topic: the present replicas send, and the new ones receive.
+    /// </summary>
     public static IEnumerable<(string Topic, AlterConfigOp[] Lists)> ListsOf(
         IEnumerable<ReassignmentDescription> moves) =>
         from topic in moves.GroupBy(static move => move.Partition.Topic)

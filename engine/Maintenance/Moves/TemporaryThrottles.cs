@@ -113,7 +113,8 @@ internal sealed class TemporaryThrottles(ClusterQueries queries, long bytesPerSe
         string? RateOf(string name, Func<ReplacedRates, string?> former)
         {
             var present = settings
-                .FirstOrDefault(it => it.Name == name && it.Source == DescribedConfigSource.DynamicBroker)?.Value;
+                .FirstOrDefault(
+                    it => it.Name == name && it.Source == DescribedConfigSource.DynamicBroker)?.Value;
             return notes.Find(it => it.Own == present) is { } note ? former(note) : present;
         }
     }

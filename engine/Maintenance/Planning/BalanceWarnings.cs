@@ -29,7 +29,8 @@ internal static class BalanceWarnings
         {
             yield return warning;
         }
-        if (goal is { Drains: [], IsByCount: false } && Outliers(brokers, goal.TolerancePercent) is [_, ..] ids)
+        if (goal is { Drains: [], IsByCount: false }
+            && Outliers(brokers, goal.TolerancePercent) is [_, ..] ids)
         {
             yield return $"brokers stay more than {goal.TolerancePercent} % from the mean (ids "
                 + $"{string.Join(',', ids)}). No further move helps, because of large partitions, racks, "

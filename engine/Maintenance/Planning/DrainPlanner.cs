@@ -20,7 +20,8 @@ internal static class DrainPlanner
             if (drain.Path is not null && !broker.IsDrained && Obstacle(drain, broker.Layout) is { } obstacle)
             {
                 throw new MaintenanceException(
-                    StopCause.MovesStuck, $"{drain.Path} of broker {broker.Id} cannot be drained: {obstacle}");
+                    StopCause.MovesStuck,
+                    $"{drain.Path} of broker {broker.Id} cannot be drained: {obstacle}");
             }
         }
     }

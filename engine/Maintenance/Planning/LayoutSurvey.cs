@@ -31,8 +31,10 @@ internal sealed record LayoutSurvey(
         var admin = queries.Admin;
         var described = queries.Require(await admin.DescribeCluster(TimeoutMs, withFenced: true)).Brokers;
         var running = described.Where(static it => !it.IsFenced).ToList();
-        var answers = await ClusterQueries.AskEach(running, it => admin.LogDirectories.Describe(it.Id, TimeoutMs));
-        var brokers = described.Except(running).Select(static it => new SurveyedBroker(it.Id.Value, it.Rack, []))
+        var answers =
+            await ClusterQueries.AskEach(running, it => admin.LogDirectories.Describe(it.Id, TimeoutMs));
+        var brokers =
+            described.Except(running).Select(static it => new SurveyedBroker(it.Id.Value, it.Rack, []))
             .ToList();
         foreach (var (broker, answer) in running.Zip(answers))
         {
@@ -65,7 +67,9 @@ internal sealed record LayoutSurvey(
         }),
         new Dictionary<TopicPartition, ReassignmentDescription>());
 
-    /// <exception cref="MaintenanceException">Only some brokers that may get replicas have a rack.</exception>
+    /// <exception cref="MaintenanceException">
+    /// Only some brokers that may get replicas have a rack.
+    /// </exception>
     public ClusterLayout Layout(BalanceGoal goal)
     {
         var members = Brokers.Where(it => it.Directories.Count > 0 && goal.Brokers?.Contains(it.Id) != false

@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using Testbed.Maintenance.Queries;
 
 namespace Testbed.Maintenance.Planning;
 

@@ -92,7 +92,9 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
         }
     }
 
-    /// <summary>Writes a note that no backup has. It is gone afterwards, unless a node is not restored.</summary>
+    /// <summary>
+    /// Writes a note that no backup has. It is gone afterwards, unless a node is not restored.
+    /// </summary>
     private async EngineTask<ClaimEntry?> NoteRestore(int node)
     {
         if (copy == NodeAction.Backup || run.Options.IsDryRun)
@@ -162,8 +164,9 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
             return (await run.Claims.Read()).Contains(begun)
                 ? throw new MaintenanceException(
                     StopCause.NotRestored,
-                    "the cluster has the metadata from before the restore, so a node has kept its directories, "
-                        + $"probably node {leader}. Check the paths in --restore, and run this again")
+                    "the cluster has the metadata from before the restore, so a node has kept its "
+                        + $"directories, probably node {leader}. Check the paths in --restore, and run "
+                        + "this again")
                 : null;
         });
     }

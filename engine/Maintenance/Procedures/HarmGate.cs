@@ -18,7 +18,9 @@ internal sealed class HarmGate(ProcedureRun run, HealthWaits health)
     private List<ScrubReport> _unverified = [];
 
     /// <param name="nodes">The nodes that are to stop. They need not answer.</param>
-    /// <param name="getsDirectories">True if they get other directories, which mends a problem of those.</param>
+    /// <param name="getsDirectories">
+    /// True if they get other directories, which mends a problem of those.
+    /// </param>
     public async EngineTask RequireReturn(IReadOnlyList<int> nodes, bool getsDirectories)
     {
         var blocked = (await health.RestartObstacles(mayBeSilent: nodes)).Find(it =>
@@ -68,12 +70,14 @@ internal sealed class HarmGate(ProcedureRun run, HealthWaits health)
     {
         // A broker that is down has left the ISR, so this looks for another member.
         var needed = survey.Partitions.Where(it => it.Value.Replicas.Contains(broker)
-            && it.Value.SurelyInSync.TrueForAll(id => id == broker || FlawOf(it.Key, id) is not null)).ToList();
+            && it.Value.SurelyInSync.TrueForAll(id => id == broker || FlawOf(it.Key, id) is not null))
+                .ToList();
         if (needed is not [var (name, partition), ..])
         {
             return null;
         }
-        var flaw = partition.SurelyInSync.Select(id => FlawOf(name, id)).OfType<ScrubReport>().FirstOrDefault();
+        var flaw =
+            partition.SurelyInSync.Select(id => FlawOf(name, id)).OfType<ScrubReport>().FirstOrDefault();
         var names = HealthRules.Named(needed.Select(static it => $"{it.Key}"), NamesMax);
         return $"no other broker has all records of {names}. " + (flaw is null
             ? "Start their other brokers, or give them one with testbed reassign-partitions"

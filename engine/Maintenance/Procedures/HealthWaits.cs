@@ -74,7 +74,8 @@ internal sealed class HealthWaits(ProcedureRun run)
                 StopCause.Unknown, "this user may not see all of the cluster. Use a super user");
         }
         var health = await run.Ask(
-            async () => Without(await HealthCheck.Run(Queries), it => it.IsUnknown && it.Node != mayBeSilent));
+            async () =>
+                Without(await HealthCheck.Run(Queries), it => it.IsUnknown && it.Node != mayBeSilent));
 
         // A problem of the object store counts only if it begins later, as with wrong new keys.
         _storeKinds = [.. health.Problems.Select(static it => it.Kind).Where(HealthRules.IsOfStore)];

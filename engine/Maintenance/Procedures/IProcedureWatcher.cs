@@ -16,6 +16,11 @@ internal interface IProcedureWatcher
     /// <summary>The procedure waits for this reason, which it repeats at each look.</summary>
     void OnWaiting(string words);
 
+    /// <summary>
+    /// The procedure has failed for this reason, and now takes time to leave a known state.
+    /// </summary>
+    void OnFailing(string words);
+
     /// <summary>The next action gives the partition these replicas.</summary>
     void OnPlanned(TopicPartition partition, IReadOnlyList<int> replicas);
 

@@ -1,12 +1,15 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Maintenance.Health;
 using Testbed.Maintenance.Queries;
 using Testbed.Maintenance.Stops;
 
 namespace Testbed.Maintenance.Procedures;
 
-/// <summary>Runs the operator's commands, and after a failure starts the nodes that they have stopped.</summary>
+/// <summary>
+/// Runs the operator's commands, and after a failure starts the nodes that they have stopped.
+/// </summary>
 /// <remarks>
 /// A node that was down before stays down, because the operator may have a reason. Once a command has begun
 /// to overwrite data, no node is started, because its directories may be half done.
@@ -129,10 +132,11 @@ internal sealed class NodeCommands(ProcedureRun run, INodeControl nodes)
         string?[] parts =
         [
             Clause(running, "runs", "run"),
-            Clause([.. started.Except(running)], "should run, but does not answer", "should run, but do not answer"),
+            Clause([.. started.Except(running)], "does not answer", "do not answer"),
             Clause([.. _stopped], "is stopped", "are stopped"),
         ];
-        return new(error.Cause, $"{error.Message.TrimEnd('.')}. Now {string.Join("; ", parts.OfType<string>())}")
+        var state = string.Join("; ", parts.OfType<string>());
+        return new(error.Cause, $"{error.Message.TrimEnd('.')}. Now {state}")
         {
             Stopped = [.. _touched.Except(running)],
         };

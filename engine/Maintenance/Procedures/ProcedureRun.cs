@@ -127,8 +127,9 @@ internal sealed class ProcedureRun(
             await claim.End(isFinished: true);
             return result;
         }
-        catch (MaintenanceException)
+        catch (MaintenanceException error)
         {
+            watcher.OnFailing(error.Message);
             await Commands.StartOwed();
             await claim.End(isFinished: false);
             throw;

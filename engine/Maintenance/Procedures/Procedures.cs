@@ -65,6 +65,7 @@ internal sealed class Procedures
         }
         catch (MaintenanceException error)
         {
+            _run.Watcher.OnFailing(error.Message);
             throw await _run.Commands.WithState(error);
         }
     }

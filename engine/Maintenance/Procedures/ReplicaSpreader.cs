@@ -63,7 +63,9 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
 
     public EngineTask Spread() => Move(without: null);
 
-    /// <summary>Puts back the operator's throttles after an interrupted run, once its moves have ended.</summary>
+    /// <summary>
+    /// Puts back the operator's throttles after an interrupted run, once its moves have ended.
+    /// </summary>
     public async EngineTask ForgetThrottles()
     {
         if (await run.Ask(_throttles.Replaced) is [_, ..] && await Moves() is [])
@@ -82,13 +84,15 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
                 if (round == RoundsMax)
                 {
                     throw new MaintenanceException(
-                        StopCause.MovesStuck, "somebody else keeps moving replicas. Run this again afterwards");
+                        StopCause.MovesStuck,
+                        "somebody else keeps moving replicas. Run this again afterwards");
                 }
                 await Queries.Shard.Delay(PollMs);
             }
         }
-        catch (MaintenanceException) when (_begun.Count > 0)
+        catch (MaintenanceException error) when (_begun.Count > 0)
         {
+            run.Watcher.OnFailing(error.Message);
             await GiveUp();
             throw;
         }
@@ -106,10 +110,12 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
         try
         {
             var open = (await Moves()).Select(static it => it.Partition).Where(_begun.Contains);
-            var targets = new Targets(open.ToDictionary(static it => it, static _ => (IReadOnlyList<int>?)null));
+            var targets =
+                new Targets(open.ToDictionary(static it => it, static _ => (IReadOnlyList<int>?)null));
             if (targets.Count > 0 && run.Announce($"cancel the moves of {targets.Count} partitions"))
             {
-                Queries.Require(await Queries.Admin.Partitions.Reassign(targets, ClusterQueries.ChangeTimeoutMs));
+                Queries.Require(
+                    await Queries.Admin.Partitions.Reassign(targets, ClusterQueries.ChangeTimeoutMs));
             }
             await PutBackThrottles();
         }
@@ -194,7 +200,8 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
         var layout = survey.WithoutMoves().Layout(goal);
 
         // A move between the directories of a broker is no obstacle.
-        layout = layout with { Partitions = [.. layout.Partitions.Select(it => it with { IsMoving = false })] };
+        layout =
+            layout with { Partitions = [.. layout.Partitions.Select(it => it with { IsMoving = false })] };
         var planned = layout.Brokers.Any(it => it.Id == (without ?? it.Id))
             ? ReplicaPlanner.Plan(layout, goal).After
             : [];

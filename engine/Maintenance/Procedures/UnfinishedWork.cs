@@ -8,7 +8,9 @@ using Testbed.Maintenance.Stops;
 
 namespace Testbed.Maintenance.Procedures;
 
-/// <summary>Turns the notes of running and interrupted procedures into warnings of `testbed health`.</summary>
+/// <summary>
+/// Turns the notes of running and interrupted procedures into warnings of `testbed health`.
+/// </summary>
 internal static class UnfinishedWork
 {
     public const string Kind = "procedure-unfinished";

@@ -23,7 +23,8 @@ internal sealed class ClusterNotes(ClusterQueries queries)
         return result.Error == ErrorCode.ClusterAuthorizationFailed ? [] :
         [
             .. queries.Require(result).Select(static it => (
-                it.Entity[0].Name ?? "", (long)it.Quotas.FirstOrDefault(static one => one.Key == Quota).Value)),
+                it.Entity[0].Name ?? "",
+                (long)it.Quotas.FirstOrDefault(static one => one.Key == Quota).Value)),
         ];
     }
 

@@ -46,6 +46,9 @@ internal enum StopCause
     /// <summary>A partition would span fewer racks.</summary>
     LosesRack,
 
+    /// <summary>The store of backups fails, or has damaged objects.</summary>
+    StoreFailed,
+
     /// <summary>A node has kept its directories through a restore.</summary>
     NotRestored,
 

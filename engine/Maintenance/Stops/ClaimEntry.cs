@@ -2,8 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
-using Testbed.Client;
 using Testbed.Maintenance.Health;
+using Testbed.Maintenance.Queries;
 
 namespace Testbed.Maintenance.Stops;
 

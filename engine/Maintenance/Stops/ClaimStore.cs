@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using System.Linq;
-using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Maintenance.Health;
 using Testbed.Maintenance.Queries;

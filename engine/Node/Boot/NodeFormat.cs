@@ -15,6 +15,11 @@ namespace Testbed.Node.Boot;
 /// </summary>
 internal static class NodeFormat
 {
+    /// <summary>
+    /// Marks a directory whose replicas a backup has not filled yet. It has the new cluster id.
+    /// </summary>
+    public const string RestoringName = "restoring";
+
     /// <returns>Null on success; otherwise an error message that names the fix.</returns>
     public static async EngineTask<string?> Run(
         IShard shard, NodeSettings settings, NodeFormatOptions options)
@@ -41,7 +46,8 @@ internal static class NodeFormat
         IReadOnlyList<Voter> voters =
             options.IsStandalone ? [QuorumRoles.OwnVoter(settings, own)] : options.InitialVoters;
         var status = isNew && options.FirstRecords.Count > 0
-            ? await BootstrapSnapshot.WriteRecords(shard, metadata.Disk, WithLevels(options.FirstRecords))
+            ? await BootstrapSnapshot.WriteRecords(
+                shard, metadata.Disk, WithLevels(options.FirstRecords), MetadataVersions.Of)
             : IoStatus.Ok;
         if (isNew && voters.Count > 0 && status == IoStatus.Ok)
         {

@@ -23,6 +23,8 @@ internal sealed class NodeStorage(NodeContext node)
     /// <summary>The reason why the node must not start with an empty metadata log; null if it may.</summary>
     public string? EmptyLogProblem { get; private set; }
 
+    public bool HasRegistered { get; private set; }
+
     /// <summary>The metadata log directory; set by <see cref="Open"/>.</summary>
     public LogDirectory Metadata { get; private set; } = null!;
 
@@ -62,6 +64,11 @@ internal sealed class NodeStorage(NodeContext node)
         {
             return problem;
         }
+        if (disks.Find(static one => one.Names.Contains(NodeFormat.RestoringName)) is { } unfinished)
+        {
+            return $"log.dirs: `testbed format --from-backup` was interrupted in {unfinished.Disk.Name}; "
+                + "run it again";
+        }
         if (disks.Find(static one => one.Names.Contains(RefusedCopy.FileName)) is { } refused)
         {
             return await RefusedCopy.Read(refused.Disk);
@@ -90,6 +97,7 @@ internal sealed class NodeStorage(NodeContext node)
             ? start.BrokerEpoch
             : await IncarnationFile.Last(node.Shard, Directories);
         var hasRun = disks.Exists(static one => one.Names.Contains(IncarnationFile.FileName));
+        HasRegistered = hasRun || PreviousEpoch >= 0;
         StoredEpoch = PreviousEpoch < 0 && hasRun && Directories.Count > 0
             ? await IncarnationFile.EpochOfCopy(Directories[0].Disk)
             : start.BrokerEpoch;

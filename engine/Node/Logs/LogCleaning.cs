@@ -26,6 +26,8 @@ internal sealed class LogCleaning(NodeContext node)
 
     private bool IsOn => !_isStopped && node.Values.InForce.Get(Setting.Log.CleanerThreads) > 0;
 
+    private bool IsPaused => node.Shard.Now < node.Self.CompactsFrom;
+
     /// <summary>Asks the running compaction to stop and prevents new ones.</summary>
     public void Stop()
     {
@@ -70,9 +72,9 @@ internal sealed class LogCleaning(NodeContext node)
         var early = new EarlyCompaction(node.Shard);
         foreach (var partition in early.Choose(node.Partitions.All))
         {
-            if (IsOn && !_failedEarly.Contains(partition.Name)
+            if (IsOn && !IsPaused && !_failedEarly.Contains(partition.Name)
                 && !_uncleanable.Exists(it => it.Partition == partition)
-                && await early.Prepare(partition) is { } range && IsOn)
+                && await early.Prepare(partition) is { } range && IsOn && !IsPaused)
             {
                 await CompactEarly(partition, range);
             }
@@ -136,6 +138,7 @@ internal sealed class LogCleaning(NodeContext node)
         {
             if (!partition.Log.Settings.IsCompacted
                 || partition.IsRemoved
+                || IsPaused
                 || passedOver.Contains(partition.Name))
             {
                 continue;

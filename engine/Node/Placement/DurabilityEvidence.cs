@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Node.Replication;
 using Testbed.Node.Serving;
@@ -47,6 +48,18 @@ internal sealed class DurabilityEvidence(
         {
             await Open(directory);
         }
+    }
+
+    /// <summary>
+    /// Whether the controller has judged a replica by another directory than its own, which may have lost
+    /// records. That happens if the power fails after a move, and before the controller has learnt of it.
+    /// </summary>
+    public bool IsMisjudged(Partition partition)
+    {
+        var own = partition.Log.LogDir.Id;
+        return node.ImageOf(partition)?.DirectoryOf(node.Settings.NodeId.Value) is { } named
+            && named != own && !DirectoryIds.IsReserved(named) && !partition.Log.IsOffline
+            && _kept.Find(it => it.Id == own)?.UnsyncedTopics.Contains(partition.TopicId) != false;
     }
 
     /// <summary>Adds what the broker has kept to a registration.</summary>

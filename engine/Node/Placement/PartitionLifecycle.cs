@@ -73,6 +73,11 @@ internal sealed class PartitionLifecycle : IMetadataWatcher, ILogDirectoryListen
             _opener.Add(topic);
         }
         await _opener.Run();
+        foreach (var partition in _node.Partitions.All.Where(it => Evidence?.IsMisjudged(it) == true))
+        {
+            _node.Shard.Trace.Mark("moved-replica-doubted");
+            partition.OnLossSuspected();
+        }
         _markers.RemoveListed();
         await _sweep.ForgetOffsets();
         await _sweep.ClearAway();

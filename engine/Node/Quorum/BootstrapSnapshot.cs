@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Wire;
@@ -11,10 +12,13 @@ namespace Testbed.Node.Quorum;
 internal static class BootstrapSnapshot
 {
     public static async EngineTask<IoStatus> WriteRecords(
-        IShard shard, IDisk disk, IReadOnlyList<IMetadataRecord> records)
+        IShard shard,
+        IDisk disk,
+        IReadOnlyList<IMetadataRecord> records,
+        Func<IMetadataRecord, short> versionOf)
     {
         var created = await disk.CreateDirectory(MetadataQuorum.Directory);
-        var bytes = new MetadataSnapshot(default, records, null).Write(new BatchMaker(shard), static _ => 0);
+        var bytes = new MetadataSnapshot(default, records, null).Write(new BatchMaker(shard), versionOf);
         return created.IsOk
             ? await new SnapshotStore(disk, MetadataQuorum.Directory).WriteBootstrap(bytes)
             : created.Status;

@@ -96,14 +96,17 @@ internal sealed class QuorumOpening
             _isDamaged = log.IsDamaged;
             return (null, log.Problem ?? "the metadata log cannot be read");
         }
-        if (log.End == Offset.Zero
-            && saved is not { HasLostLog: true } && _settings.EmptyLogProblem is { } refusal)
-        {
-            return (null, refusal);
-        }
         if (await ReadFounding(newest == default ? snapshot : null) is not { } founding)
         {
             return (null, "bootstrap.checkpoint cannot be read; put back a copy from another controller");
+        }
+
+        // A cluster from a backup begins with replicas, whose topics are in its first records.
+        var isRestored = !_settings.HasRegistered && founding.OfType<TopicRecord>().Any();
+        if (log.End == Offset.Zero && !isRestored
+            && saved is not { HasLostLog: true } && _settings.EmptyLogProblem is { } refusal)
+        {
+            return (null, refusal);
         }
         var guard = new SettingsGuard(_shard, _logDir.Disk, _settings);
         var stored = new StoredAddresses(log, snapshot, _settings.NodeId);

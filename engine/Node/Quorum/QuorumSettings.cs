@@ -65,6 +65,9 @@ internal sealed record QuorumSettings
     /// <summary>Set if the node has other data, beside which it must not found a new cluster.</summary>
     internal string? EmptyLogProblem { get; init; }
 
+    /// <summary>Whether the node's directories show that it has been a broker of the cluster.</summary>
+    internal bool HasRegistered { get; init; }
+
     /// <summary>Tells whether the other controllers have a leader, which can replace a damaged log.</summary>
     internal Func<EngineTask<bool>>? FindsLeader { get; init; }
 

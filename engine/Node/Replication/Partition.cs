@@ -343,6 +343,9 @@ internal sealed class Partition : ILogListener
         Waits.OnLogSwitched();
     }
 
+    /// <summary>Called at the start if the log may have lost records that it had not synced.</summary>
+    public void OnLossSuspected() => LacksRecords = true;
+
     /// <summary>Called once the controller knows that this replica may have lost records.</summary>
     public void OnLossReported()
     {
@@ -431,7 +434,7 @@ internal sealed class Partition : ILogListener
     /// <summary>Advances the high watermark as far as possible and notifies waiting requests.</summary>
     private void Commit()
     {
-        if (!Log.IsOffline && Leading!.Commit(Terms, _self.Now))
+        if (!Log.IsOffline && !_self.HoldsCommits && Leading!.Commit(Terms, _self.Now))
         {
             OnHighWatermark();
             var acknowledged = Waits.OnCommitted(HighWatermark, isAll: HighWatermark == Log.WrittenEnd);

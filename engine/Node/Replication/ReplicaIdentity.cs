@@ -34,6 +34,14 @@ internal sealed class ReplicaIdentity(
 
     internal EarlyAcks EarlyAcks { get; } = new(shard);
 
+    /// <summary>
+    /// While this is true, no high watermark of a leader moves, because a backup takes its cut.
+    /// </summary>
+    internal bool HoldsCommits { get; set; }
+
+    /// <summary>No compaction begins before this time, because a backup copies up to its cut.</summary>
+    internal Instant CompactsFrom { get; set; }
+
     /// <summary>The follower that stays out of each ISR which can do without it.</summary>
     internal int? Demoted { get; set; }
 

@@ -22,11 +22,11 @@ internal static class FlagRules
         && (flag is not Option<bool> isOn || result.GetValue(isOn));
 
     /// <summary>Adds an error for each action flag (verb) that is given without the needed flag.</summary>
-    public static void Require(CommandResult result, Option needed, params Option<bool>[] verbs)
+    public static void Require(CommandResult result, Option needed, params Option[] verbs)
     {
         foreach (var verb in verbs)
         {
-            if (result.GetValue(verb) && !IsGiven(result, needed))
+            if (IsGiven(result, verb) && !IsGiven(result, needed))
             {
                 result.AddError($"{verb.Name} needs {needed.Name}.");
             }

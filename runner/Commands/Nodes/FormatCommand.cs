@@ -4,6 +4,7 @@ using System.CommandLine;
 using System.Diagnostics.CodeAnalysis;
 using System.IO;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
 using Testbed.Net;
@@ -12,6 +13,8 @@ using Testbed.Node.Quorum;
 using Testbed.Node.Settings;
 using Testbed.Operations;
 using Testbed.Operations.Settings;
+using Testbed.Runner.Commands.Backup;
+using Testbed.Runner.Commands.Flags;
 using Testbed.Runner.Commands.Terminal;
 
 namespace Testbed.Runner.Commands.Nodes;
@@ -19,6 +22,8 @@ namespace Testbed.Runner.Commands.Nodes;
 /// <summary>`testbed format`: formats log directories for a cluster before a node first starts.</summary>
 internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResult parsed)
 {
+    private NodeRestore? _restore;
+
     public static Command Build(Output output)
     {
         var flags = new FormatFlags();
@@ -28,8 +33,17 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
                 + "It can also choose the cluster id, or set up a quorum whose controllers can be added and "
                 + "removed.");
         flags.AddTo(command);
-        command.SetAction((parsed, _) => new FormatCommand(flags, output, parsed).Run());
+        command.SetAction((parsed, cancel) => new FormatCommand(flags, output, parsed).ReadAndRun(cancel));
         return command;
+    }
+
+    private async Task<int> ReadAndRun(CancellationToken cancel)
+    {
+        if (parsed.GetValue(flags.Brokers) is { } brokers)
+        {
+            _restore = await NodeRestore.Read(flags.Backup, brokers, parsed, cancel);
+        }
+        return await Run();
     }
 
     private async Task<int> Run()
@@ -40,7 +54,11 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
             return Refuse(problem);
         }
         start.PrintNotice(output);
-        var id = parsed.GetValue(flags.ClusterId);
+        var id = _restore?.Cluster.Id ?? parsed.GetValue(flags.ClusterId);
+        if (_restore is not null && given.Any(it => it.Key == BrokerSettingTable.ClusterId && it.Value != id))
+        {
+            return Refuse($"the restored cluster gets a new id. Change the setting to cluster.id={id}");
+        }
         if (id is not null && ClusterIdProblem(id) is { } unfit)
         {
             return Refuse(unfit);
@@ -87,7 +105,7 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
             IgnoresFormatted = parsed.GetValue(flags.IgnoreFormatted),
             IsStandalone = isStandalone,
             InitialVoters = founders,
-            FirstRecords = [.. flags.Levels(parsed), .. flags.Users(parsed)],
+            FirstRecords = [.. _restore?.Cluster.Records() ?? flags.Levels(parsed), .. flags.Users(parsed)],
         });
     }
 
@@ -111,7 +129,7 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
         options = isJoining
             ? options with { MayHaveLostRecords = true, IsStandalone = false, InitialVoters = [] }
             : options;
-        if (await NodeFormatting.Run(settings, options) is { } problem)
+        if (await Write(settings, options, isNew: existing.Count == 0 && !isJoining) is { } problem)
         {
             return Refuse(problem);
         }
@@ -121,6 +139,24 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
             output.WriteLine("the cluster exists already, so this node will catch up before it votes");
         }
         return ExitCode.Ok;
+    }
+
+    /// <summary>
+    /// A node of a cluster that exists already copies its replicas from that, not from a backup.
+    /// </summary>
+    private Task<string?> Write(NodeSettings settings, NodeFormatOptions options, bool isNew)
+    {
+        if (_restore is null || !(isNew || NodeRestore.IsUnfinished(settings)))
+        {
+            return NodeFormatting.Run(settings, options);
+        }
+        if (_restore.Cluster.TieredTopics.ToList() is [_, ..] tiered)
+        {
+            parsed.Warn(
+                $"all records of {string.Join(", ", tiered)} are restored to the brokers' disks. To tier "
+                + "them again, set remote.storage.enable=true in the new cluster");
+        }
+        return _restore.Run(settings, options with { IgnoresFormatted = true }, output);
     }
 
     /// <summary>Returns none unless the format makes this node a voter.</summary>

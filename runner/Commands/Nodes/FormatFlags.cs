@@ -1,8 +1,10 @@
+using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Linq;
 using Testbed.Node.Controller;
 using Testbed.Operations;
+using Testbed.Runner.Commands.Backup;
 using Testbed.Runner.Commands.Cluster;
 using Testbed.Runner.Commands.Configs;
 using Testbed.Runner.Commands.Flags;
@@ -68,6 +70,15 @@ internal sealed class FormatFlags
         HelpName = "credential",
     };
 
+    public BackupStoreFlags Backup { get; } =
+        new("--from-backup", "Fills the node from a backup in this store, as part of a new cluster.");
+
+    public Option<string?> Brokers { get; } = new("--brokers")
+    {
+        Description = "All brokers of the restored cluster, as in 1,2,3, or with racks 1:east,2:west.",
+        HelpName = "ids",
+    };
+
     /// <summary>Returns the credentials of --add-scram as metadata records.</summary>
     public List<IMetadataRecord> Users(ParseResult parsed) =>
         [.. (parsed.GetValue(AddScram) ?? []).Select(text => ScramOption.RecordOf(AddScram.Name, text))];
@@ -125,5 +136,18 @@ internal sealed class FormatFlags
         command.Add(InitialControllers);
         command.Add(NoInitialControllers);
         command.Add(AcceptMetadataLoss);
+        Array.ForEach<Option>([Backup.Url, Backup.Id, Backup.Config, Brokers], command.Add);
+        command.Validators.Add(result =>
+        {
+            FlagRules.Require(result, Brokers, Backup.Url);
+            foreach (var flag in (Option[])[Backup.Id, Backup.Config, Brokers])
+            {
+                FlagRules.Allow(result, flag, Backup.Url);
+            }
+            foreach (var flag in (Option[])[ClusterId, _release, _features])
+            {
+                FlagRules.Exclude(result, flag, Backup.Url);
+            }
+        });
     }
 }

@@ -130,18 +130,8 @@ internal sealed class ReassignFlags
     public SortedDictionary<TopicPartition, ReplicaList> Targets(ParseResult parsed) => ReplicaList.Read(
         new(parsed, _targets, ReplicaList.Example) { GeneratedMember = ReplicaList.Summary });
 
-    private static Option<bool> Switch(string name, string description) =>
-        new(name) { Description = description };
-
-    private static Option<long?> Rate(string name, string subject) => new(name)
-    {
-        Description = $"Limits {subject}. The default -1 means no limit.",
-        HelpName = "bytes/s",
-        CustomParser = NumberFlag.Limit,
-    };
-
     /// <summary>Reads a value of --drain, such as 4 or 3,4 or 2:/disk2/data.</summary>
-    private static IEnumerable<DrainSource> ParseDrain(string text)
+    public static IEnumerable<DrainSource> ParseDrain(string text)
     {
         return text.Split(':', 2) is [var broker, { Length: > 0 } path]
             ? [new DrainSource(Id(broker), path)]
@@ -153,6 +143,16 @@ internal sealed class ReassignFlags
                 : throw new CommandException($"--drain '{text}' is neither a broker such as 4 nor a log "
                     + "directory such as 4:/disk2/data");
     }
+
+    private static Option<bool> Switch(string name, string description) =>
+        new(name) { Description = description };
+
+    private static Option<long?> Rate(string name, string subject) => new(name)
+    {
+        Description = $"Limits {subject}. The default -1 means no limit.",
+        HelpName = "bytes/s",
+        CustomParser = NumberFlag.Limit,
+    };
 
     private List<DrainSource> Drains(CommandResult result) =>
         [.. (result.GetValue(_drain) ?? []).SelectMany(ParseDrain)];

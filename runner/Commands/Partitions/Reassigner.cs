@@ -8,7 +8,6 @@ using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Maintenance.Moves;
 using Testbed.Maintenance.Planning;
-using Testbed.Operations;
 using Testbed.Operations.Cluster;
 using Testbed.Operations.Sessions;
 using Testbed.Wire;

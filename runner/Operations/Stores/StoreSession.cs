@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
+using Testbed.Maintenance.Queries;
 using Testbed.Net;
 using Testbed.Node.Settings;
 
@@ -90,6 +91,10 @@ internal sealed class StoreSession : IAsyncDisposable
         catch (CommandException error)
         {
             result.SetException(error);
+        }
+        catch (MaintenanceException error)
+        {
+            result.SetException(new CommandException(error.Message));
         }
     }
 }

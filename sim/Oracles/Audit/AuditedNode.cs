@@ -18,6 +18,9 @@ internal sealed class AuditedNode(
 
     public bool IsServing => machine.View is not null && !node.IsStopping;
 
+    /// <summary>Whether a backup of the plan pauses the node's compaction.</summary>
+    public bool IsBackedUp => node.IsCompactionPaused && world.Trace.Marks.ContainsKey("commits-held");
+
     public DueWork Work { get; } = new();
 
     public WorkGetsDone Progress { get; } = new(world);

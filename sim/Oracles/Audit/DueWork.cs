@@ -33,7 +33,7 @@ internal sealed class DueWork
     public bool MayOverflowMap(AuditedReplica replica) => replica.Batches().Exists(
         batch => batch.Header.RecordsCount > _maps.Min(static map => map.KeysMax));
 
-    public IEnumerable<DueTask> Of(AuditedReplica replica, ConfiguredValues values)
+    public IEnumerable<DueTask> Of(AuditedReplica replica, ConfiguredValues values, bool isBackedUp)
     {
         var (log, segments) = (replica.Log, replica.Segments());
         if (Ignored(replica, values) is { } setting)
@@ -56,7 +56,7 @@ internal sealed class DueWork
         {
             yield return new("expire the producer that is idle since", idle.LastAppendAt, checkMs);
         }
-        if (log.Settings.IsCompacted && log.Copy is null && !replica.IsUncleanable
+        if (log.Settings.IsCompacted && log.Copy is null && !replica.IsUncleanable && !isBackedUp
             && bool.Parse(values.BrokerText("log.cleaner.enable")) && IsDirty(replica, segments))
         {
             var firstDirty = Offset.Max(replica.Partition.CompactedEnd, log.StartOffset);

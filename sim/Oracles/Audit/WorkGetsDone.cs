@@ -33,7 +33,8 @@ internal sealed class WorkGetsDone(World world)
         _waitedMs.Clear();
         foreach (var replica in replicas.Where(it => !it.Log.SegmentLock.IsTaken && !it.Partition.IsLocked))
         {
-            foreach (var task in node.Work.Of(replica, node.ValuesOf(replica.Partition.Name.Topic)))
+            var values = node.ValuesOf(replica.Partition.Name.Topic);
+            foreach (var task in node.Work.Of(replica, values, node.IsBackedUp))
             {
                 var key = (replica, replica.RebuiltAt, replica.TruncationCount, replica.Settings.Count, task);
                 var waitedMs = _earlier.TryGetValue(key, out var ms) ? ms + (isIdle ? passedMs : 0) : 0;

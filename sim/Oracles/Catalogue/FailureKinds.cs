@@ -8,7 +8,7 @@ internal static class FailureKinds
     {
         "E3" or "E4" or "V4" or "V5" or "V11" or "G11" or "K14" or "K16" or "Q2" or "T13" or "upkeep"
             or "needless-repair" or "too-late" or "busy-loop" => "too slow",
-        "V1" or "V2" or "V3" or "V6" or "V9" or "V10" or "V12" or "T10" or "I17" or "no-leak"
+        "V1" or "V2" or "V3" or "V6" or "V9" or "V10" or "V12" or "V13" or "T10" or "I17" or "no-leak"
             or TierOracles.Tidy => "no recovery",
         "A1" or "A2" or "C10" or "C11" or "C12" or "E1" or "E2" or "E5" or "F4" or "F6" or "F8" or "G7"
             or "G12" or "G13" or "G22" or "G23" or "I16" or "K13" or "K15" or "L7" or "Q1" or "Q3" or "T12"

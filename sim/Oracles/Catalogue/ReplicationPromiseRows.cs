@@ -144,6 +144,8 @@ internal static class ReplicationPromiseRows
         PromiseRow.Oracle("V11", "With one sick broker, writes resume within seconds.", "SicknessTrial"),
         PromiseRow.Oracle(
             "V12", "A scrub finds damage, and has it repaired if one good copy is left.", "RepairTrial"),
+        PromiseRow.Oracle(
+            "V13", "A backup of a running cluster has all its partitions at one instant.", "BackupsAreWhole"),
         PromiseRow.Oracle("E1", "Each error response has a cause.", "ErrorsHaveCauses, LeadersTakeRecords"),
         PromiseRow.Oracle(
             "E2", "Each closed connection and each timeout has a cause.", "ConnectionsStayOpen"),

@@ -17,6 +17,9 @@ internal static class MaintenanceDraw
     private const int BlockFault = 6_200_000;
     private const long FormedMs = 2_500;
 
+    /// <summary>By this time, no broker trusts the bytes that clients have written or read.</summary>
+    private const long UntrustedMs = 40_000;
+
     public static RequiredMark[] Marks =>
     [
         new("procedure-restart", 500), new("procedure-drain", 5_000), new("procedure-remove", 3_000),
@@ -39,7 +42,8 @@ internal static class MaintenanceDraw
         }
         var first = Maintainer(plan, random, FirstMaintainer, TasksOf(plan, random));
         var task = first.Tasks[0];
-        List<ClientPlan> added = [first with { FindsNodeDead = (task.HasOneNode || task.Procedure == MaintenanceKind.Backup) && random.Chance(1, 3) }];
+        var mayFindDead = task.HasOneNode || task.Procedure == MaintenanceKind.Backup;
+        List<ClientPlan> added = [first with { FindsNodeDead = mayFindDead && random.Chance(1, 3) }];
         if (!task.StopsAll && random.Chance(1, 3))
         {
             var restart = new MaintenanceTask(MaintenanceKind.Restart, SomeNodes(plan, random));
@@ -83,11 +87,15 @@ internal static class MaintenanceDraw
             _ => TasksOf(plan, random),
         };
         var kind = tasks[0].Procedure;
-        var first = Maintainer(plan, random, FirstMaintainer, tasks) with
+        var isRotten = kind == MaintenanceKind.ReplaceDisk && random.Chance(2, 3);
+        var first = Maintainer(plan, random, FirstMaintainer, tasks);
+        first = first with
         {
-            AtMs = FormedMs + 1_000,
-            FindsNodeDead = kind is MaintenanceKind.Backup or MaintenanceKind.ReplaceDisk && random.Chance(1, 3),
-            FindsCopiesRotten = kind == MaintenanceKind.ReplaceDisk && random.Chance(2, 3),
+            AtMs = isRotten ? UntrustedMs : FormedMs + 1_000,
+            HasNeighbour = first.HasNeighbour && !isRotten,
+            FindsNodeDead =
+                kind is MaintenanceKind.Backup or MaintenanceKind.ReplaceDisk && random.Chance(1, 3),
+            FindsCopiesRotten = isRotten,
         };
         plan = kind == MaintenanceKind.Drain ? Narrowed(plan, random) : MaybeBlocked(plan, random, first);
         return MaybeDynamic(plan, random) with { Clients = [.. plan.Clients, first] };
@@ -96,7 +104,8 @@ internal static class MaintenanceDraw
     /// <summary>Makes room for a drain, and may put a broker into a rack of its own.</summary>
     private static Plan Narrowed(Plan plan, Prng random)
     {
-        var alone = random.Chance(1, 2) ? random.Shuffled(plan.Nodes.Where(static it => it.IsBroker))[0] : null;
+        var alone =
+            random.Chance(1, 2) ? random.Shuffled(plan.Nodes.Where(static it => it.IsBroker))[0] : null;
         var nodes = plan.Nodes.Select(it => it with
         {
             Settings = it.Settings.SetItem("broker.rack", it == alone ? "alone" : "shared"),

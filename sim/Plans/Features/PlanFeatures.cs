@@ -176,6 +176,7 @@ internal static class PlanFeatures
             SparesSingleNodes = true,
             Marks = MaintenanceDraw.Marks,
         },
+        new("live-backup", OneIn: 5, BackupDraw.AddTo) { Marks = BackupDraw.Marks },
         new("health", OneIn: 2, HealthDraw.AddTo) { Marks = HealthDraw.Marks },
         new(EventBudget, OneIn: 1, static (plan, _) => plan with { EventsMax = EventsMax }),
     ];

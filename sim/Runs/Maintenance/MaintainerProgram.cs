@@ -36,6 +36,7 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
     private bool _hasBegun;
     private bool _isEndFatal = plan.IsKilledAtEnd;
     private int _actionCount;
+    private (string? Words, Instant At) _failure;
 
     public bool IsDone => _tasks.Count == 0;
 
@@ -44,6 +45,9 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
 
     /// <summary>When the operator's latest task has ended.</summary>
     public Instant EndedAt { get; private set; }
+
+    /// <summary>When the latest attempt has failed. It has ended only after tidying up.</summary>
+    public Instant FailedAt => _failure.At;
 
     public OperatorShell Shell { get; } = new(stage, plan);
 
@@ -61,6 +65,7 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
         while (_tasks is [var task, ..])
         {
             var began = World.Now;
+            _failure = (null, began);
             Shell.OnAttempt(client.Shard, task);
             try
             {
@@ -107,6 +112,14 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
     }
 
     public void OnWaiting(string words) => Tell(words);
+
+    public void OnFailing(string words)
+    {
+        if (words != _failure.Words)
+        {
+            _failure = (words, World.Now);
+        }
+    }
 
     public void OnChecking(int node) => Shell.OnChecking(node);
 

@@ -21,6 +21,7 @@ internal sealed class MaintenanceStage
     private readonly FaultInjector _faults;
     private readonly SortedDictionary<int, MaintainerProgram> _maintainers = [];
     private readonly HealthUnderFaults _underFaults;
+    private readonly BackupsAreWhole? _backups;
     private Instant _lastingUntil;
 
     public MaintenanceStage(Cluster cluster, FaultInjector faults)
@@ -41,6 +42,10 @@ internal sealed class MaintenanceStage
         {
             World.Trace.AddStepWatcher(Stops);
             World.Trace.AddStepWatcher(Moves);
+        }
+        if (cluster.Plan.Clients.OfType<BackupTakerPlan>().Any())
+        {
+            World.Trace.AddOracle(_backups = new(cluster));
         }
         if (cluster.Plan.Clients.OfType<HealthWatcherPlan>().FirstOrDefault() is { } watcher)
         {
@@ -98,7 +103,11 @@ internal sealed class MaintenanceStage
         {
             _ = _maintainers[plan.Id].Run(open());
         }
-        return plan is HealthWatcherPlan or MaintainerPlan;
+        else if (plan is BackupTakerPlan taker)
+        {
+            _ = _backups!.Run(open(), taker);
+        }
+        return plan is HealthWatcherPlan or MaintainerPlan or BackupTakerPlan;
     }
 
     /// <summary>Whether the node is a member of a cluster that has formed.</summary>
@@ -123,5 +132,7 @@ internal sealed class MaintenanceStage
     public BrokenPromise? Unfinished() =>
         _maintainers.Values.FirstOrDefault(static it => !it.IsDone) is { } busy
         ? new(ProceduresEnd.PromiseId, $"long after the last fault a procedure has not ended: {busy.State}")
+        : _backups?.Owed is { } reason
+        ? new(BackupsAreWhole.PromiseId, $"long after the last fault no backup is made: {reason}")
         : null;
 }

@@ -60,7 +60,8 @@ internal sealed class MovesKeepCounts(Cluster cluster) : IStepWatcher
     }
 
     private int RackCount(IEnumerable<int> brokers) => brokers
-        .Select(id => cluster.NewestMetadata.Broker(new NodeId(id))?.Rack).OfType<string>().Distinct().Count();
+        .Select(id => cluster.NewestMetadata.Broker(new NodeId(id))?.Rack)
+        .OfType<string>().Distinct().Count();
 
     private void Check(TopicPartition name, PartitionImage partition)
     {

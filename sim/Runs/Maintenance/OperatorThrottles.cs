@@ -44,8 +44,10 @@ internal sealed class OperatorThrottles(Cluster cluster)
 
     private async EngineTask Set(Admin admin, ConfigResource resource, string name, string value)
     {
-        var kind = resource.Type == ConfigResourceType.Topic ? ConfigResourceKind.Topic : ConfigResourceKind.Broker;
-        var result = await admin.AlterConfigs(kind, resource.Name, [new(name, value)], ClusterQueries.TimeoutMs);
+        var kind =
+            resource.Type == ConfigResourceType.Topic ? ConfigResourceKind.Topic : ConfigResourceKind.Broker;
+        var result =
+            await admin.AlterConfigs(kind, resource.Name, [new(name, value)], ClusterQueries.TimeoutMs);
         if (result.Value is { Error: ErrorCode.None })
         {
             _set.Add((resource, name, value));

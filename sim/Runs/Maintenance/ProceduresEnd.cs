@@ -48,7 +48,8 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
                 when HasCalmSettings(owner) && stage.Throttles.Changed() is { } throttle =>
                 $"it has not put back {throttle}",
             MaintenanceKind.Drain when HasCalmSettings(owner) && IsOpen(node) => "it may get new replicas",
-            MaintenanceKind.Add when HasCalmSettings(owner) && CordonOf(node) == "*" => "it is still cordoned",
+            MaintenanceKind.Add when HasCalmSettings(owner) && CordonOf(node) == "*" =>
+                "it is still cordoned",
             MaintenanceKind.Add when owner.Shell.DeadNode == node => "it has not started it",
             MaintenanceKind.Add or MaintenanceKind.ReplaceDisk when stage.ListenerOf(node) is not null
                 && !isVoter => "it is no voter",
@@ -76,7 +77,7 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
         }
 
         // Each other cause comes from a fresh look, but a claim may have lapsed long before.
-        var since = (stop.Cause == StopCause.Busy ? began : World.Now).PlusMs(-AftermathMs);
+        var since = (stop.Cause == StopCause.Busy ? began : owner.FailedAt).PlusMs(-AftermathMs);
         var hasStoppedQuorum = stop.Cause == StopCause.Unknown && owner.Shell.Stopped.Any(EndsQuorum);
         var excuse = Excuse.Fault.If(stage.DisturbedAt >= since || IsNeeded(owner.Shell.DeadNode))
             .Or(Excuse.Provoked.If(hasStoppedQuorum || stage.WasAnotherBusySince(owner, since)));
@@ -87,7 +88,9 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
         return false;
     }
 
-    /// <summary>Whether no other client changes settings, and no broker that is down keeps old ones.</summary>
+    /// <summary>
+    /// Whether no other client changes settings, and no broker that is down keeps old ones.
+    /// </summary>
     private bool HasCalmSettings(MaintainerProgram owner) =>
         cluster.Plan.Faults.Count == 0 && owner.Shell.Stopped.Count == 0 && !stage.HasSeveralOperators
         && !cluster.Plan.Clients.Any(static it => it is ClusterAdminPlan or ReassignerPlan);

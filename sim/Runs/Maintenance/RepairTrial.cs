@@ -1,5 +1,3 @@
-using System;
-using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
@@ -10,7 +8,6 @@ using Testbed.Node.Controller;
 using Testbed.Node.Replication;
 using Testbed.Sim.Clusters;
 using Testbed.Sim.Formats;
-using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Workloads;
 
@@ -52,7 +49,8 @@ internal sealed class RepairTrial(Cluster cluster, ClientContext client, Instant
         {
             foreach (var twin in Files.Batches(other, name).Where(it => it.Header == batch.Header))
             {
-                Files.Spoil(twin, Files.Flipped(twin, _random.Between(BatchHeader.CrcStart, twin.Header.SizeBytes - 1)));
+                Files.Spoil(twin, Files.Flipped(
+                    twin, _random.Between(BatchHeader.CrcStart, twin.Header.SizeBytes - 1)));
             }
         }
         var reports = Scrub(name.Topic, node).Concat(Scrub(name.Topic, broker: null)).ToList();

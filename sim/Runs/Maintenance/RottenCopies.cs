@@ -18,7 +18,8 @@ internal sealed class RottenCopies(Cluster cluster)
     private TopicPartition _partition;
 
     /// <summary>The partition of which no other replica has that batch now; otherwise null.</summary>
-    public TopicPartition? Unrepaired => _rotten.Count > 0 && _rotten.TrueForAll(IsRotten) ? _partition : null;
+    public TopicPartition? Unrepaired =>
+        _rotten.Count > 0 && _rotten.TrueForAll(IsRotten) ? _partition : null;
 
     public void Spoil(int node)
     {

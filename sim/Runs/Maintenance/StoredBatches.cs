@@ -4,19 +4,15 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
-using Testbed.Maintenance.Health;
-using Testbed.Maintenance.Queries;
-using Testbed.Node.Controller;
-using Testbed.Node.Replication;
 using Testbed.Sim.Clusters;
 using Testbed.Sim.Formats;
 using Testbed.Sim.Oracles;
-using Testbed.Sim.Plans;
-using Testbed.Sim.Workloads;
 
 namespace Testbed.Sim.Runs;
 
-/// <summary>Finds batches in the files of running brokers, and damages them behind the brokers' backs.</summary>
+/// <summary>
+/// Finds batches in the files of running brokers, and damages them behind the brokers' backs.
+/// </summary>
 internal sealed class StoredBatches(Cluster cluster, Prng random)
 {
     private const int CrcPosition = 17;

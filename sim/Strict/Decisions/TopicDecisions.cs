@@ -91,8 +91,8 @@ internal static class TopicDecisions
             var isChosen = step.Term.Machine.Setting(Minimum) is not null
                 || step.Before.Configs(DefaultMinimum.Resource).ContainsKey("chosen")
                 || step.Before.Configs(ConfigResource.Cluster).Find(Minimum) is not (null or "1")
-                || step.Before.Brokers.Any(
-                    it => step.Before.Configs(new(ConfigResourceType.Broker, $"{it.Id}")).ContainsKey(Minimum));
+                || step.Before.Brokers.Any(it =>
+                    step.Before.Configs(new(ConfigResourceType.Broker, $"{it.Id}")).ContainsKey(Minimum));
             step.Require(
                 configs.Find(Minimum) == (factor >= 3 && !isChosen ? "2" : null),
                 $"{topic.Name} must get {Minimum}=2 exactly if it has three replicas and no value is set");

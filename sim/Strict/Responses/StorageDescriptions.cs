@@ -14,7 +14,8 @@ internal static class StorageDescriptions
 {
     public static string? Problem(Answer answer, IResponse response) => (answer.Call.Request, response) switch
     {
-        (DescribeLogDirsRequest request, DescribeLogDirsResponse told) when answer.IsImmediate =>
+        (DescribeLogDirsRequest { Cut.Id.IsZero: true } request, DescribeLogDirsResponse told)
+            when answer.IsImmediate =>
             Lines.Difference(
                 LogDirectories(answer).SelectMany(it => Directory(answer, request, it)),
                 told.Results.SelectMany(it => LinesOf(answer, request, it))),

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Testbed.Tests.Interop;
 
-/// <summary>The scripts in runner/Deploy/procedures, on three processes with a dynamic quorum.</summary>
+/// <summary>The procedures, their scripts and the backups, on real processes.</summary>
 public sealed class ProcedureTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(25);    // only ends a hang
@@ -36,14 +36,23 @@ public sealed class ProcedureTests
     public async Task MirrorMaker_brings_topics_and_offsets_from_Kafka() =>
         Assert.Equal(["mirror-from-kafka"], await Run("mirror", KafkaLauncher.Path!));
 
-    private static async Task<IEnumerable<string>> Run(params string[] arguments)
+    [Fact]
+    public async Task A_copier_goes_on_exactly_once_after_a_live_backup_is_restored_on_five_nodes() =>
+        Assert.Equal(
+            ["two backups", "another moment is refused", "all is kept", "each input once", "damage is found"],
+            await RunScript("backup.sh", []));
+
+    private static Task<IEnumerable<string>> Run(params string[] arguments) =>
+        RunScript("procedures.sh", arguments);
+
+    private static async Task<IEnumerable<string>> RunScript(string name, string[] arguments)
     {
         using var folder = new TemporaryFolder();
         TestbedProgram.WriteLauncher(folder.Path);
         await using var script = ChildProcess.Start(CommandLine.Of(
             "bash",
             [
-                Path.Combine(Clients.TestFolder, "Operations", "procedures.sh"), folder.Path,
+                Path.Combine(Clients.TestFolder, "Operations", name), folder.Path,
                 new LoopbackNetwork().AddressOf(1), .. arguments,
             ]));
         Assert.True(await script.Ends(Limit), script.ErrorText);

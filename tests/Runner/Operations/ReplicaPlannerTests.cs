@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Testbed.Maintenance.Moves;
+using Testbed.Maintenance.Planning;
 using Xunit;
 
 namespace Testbed.Tests.Runner;
@@ -61,7 +61,8 @@ public sealed class ReplicaPlannerTests
         var brokers = Enumerable.Range(0, 9)
             .Select(id => new BrokerLayout(id, racks.GetValueOrDefault(id), [new("/data")]));
         var partitions = current.Select((replicas, index) =>
-            new PartitionLayout(new("t", index), [.. replicas.Select(id => new ReplicaLayout(id, "/data", 1))]));
+            new PartitionLayout(
+                new("t", index), [.. replicas.Select(id => new ReplicaLayout(id, "/data", 1))]));
         var goal = new BalanceGoal { Brokers = [.. racks.Keys], IsByCount = true };
         return
         [

@@ -16,7 +16,7 @@ public sealed class MaintenanceTests
 
     [Theory]
     [InlineData("Restart", new[] { Controller, Broker }, 7)]
-    [InlineData("Drain", new[] { Broker }, 1)]
+    [InlineData("Drain", new[] { Broker }, 2)]
     [InlineData("Remove", new[] { Broker }, 6)]
     [InlineData("Remove", new[] { Controller }, 4)]
     [InlineData("ReplaceDisk", new[] { Controller }, 6)]
@@ -60,6 +60,22 @@ public sealed class MaintenanceTests
 
         Assert.Contains("procedure-stopped", marks.Keys);
         Assert.Equal(1, marks["operator-stop"]);
+    }
+
+    [Theory]
+    [InlineData("Fails")]
+    [InlineData("FailsLate")]
+    [InlineData("Hangs")]
+    public void A_backup_leaves_no_node_stopped_after_a_command_that_goes_wrong(string effect)
+    {
+        var task = new MaintenanceTask(MaintenanceKind.Backup, [1, 2, 3, 4, 5, 6]);
+        foreach (var number in (int[])[1, 6, 7, 14])
+        {
+            var fault = new CommandFault(number, Enum.Parse<CommandEffect>(effect));
+            var marks = Run(PlanOf(Operator(task) with { CommandFaults = [fault] }));
+            Assert.Equal(1, marks["command-failed"]);
+            Assert.Contains("procedure-backup", marks.Keys);
+        }
     }
 
     [Fact]

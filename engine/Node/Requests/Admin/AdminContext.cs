@@ -16,5 +16,7 @@ internal sealed record AdminContext(
 
     public required ScrubJobs Scrubs { get; init; }
 
+    public BackupCuts Cuts => field ??= new(Node);
+
     public AutoCreation AutoCreation => field ??= new AutoCreation(this);
 }

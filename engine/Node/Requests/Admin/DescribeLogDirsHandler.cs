@@ -16,8 +16,22 @@ namespace Testbed.Node.Requests;
 /// </summary>
 internal sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandler<DescribeLogDirsRequest>
 {
-    protected override void Handle(Exchange exchange, DescribeLogDirsRequest request) =>
-        _ = Respond(exchange, request);
+    protected override void Handle(Exchange exchange, DescribeLogDirsRequest request)
+    {
+        if (request.Cut.Id.IsZero)
+        {
+            _ = Respond(exchange, request);
+        }
+        else if (exchange.Access.Has(AclOperation.ClusterAction, AclResource.Cluster))
+        {
+            exchange.Respond(new DescribeLogDirsResponse { Cut = admin.Cuts.Respond(request.Cut) });
+        }
+        else
+        {
+            exchange.Respond(
+                new DescribeLogDirsResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed });
+        }
+    }
 
     private async EngineTask Respond(Exchange exchange, DescribeLogDirsRequest request)
     {

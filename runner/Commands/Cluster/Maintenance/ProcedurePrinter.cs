@@ -46,6 +46,8 @@ internal sealed class ProcedurePrinter(Output output, bool isDryRun) : IProcedur
 
     public void OnWaiting(string words) => _progress.Show(() => $"waiting: {words}");
 
+    public void OnFailing(string words) => _progress.Show(() => $"stopping: {words}");
+
     public void OnChecking(int node) => _progress.Show(() => $"checking whether node {node} may stop");
 
     public void OnAllowed(int node, StopVerdict verdict) => _progress.Clear();

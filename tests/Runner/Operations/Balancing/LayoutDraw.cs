@@ -1,7 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Testbed.Operations;
+using Testbed.Maintenance.Planning;
+using Testbed.Maintenance.Queries;
 using Testbed.Runner.Commands.Partitions;
 
 namespace Testbed.Tests.Runner;

@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
-using Testbed.Runner.Commands.Partitions;
+using Testbed.Maintenance.Planning;
 using Testbed.Wire;
 using Xunit;
 

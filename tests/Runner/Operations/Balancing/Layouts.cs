@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Maintenance.Planning;
 using Testbed.Runner.Commands.Partitions;
 using Testbed.Runner.Commands.Terminal;
 
@@ -26,7 +27,7 @@ internal static class Layouts
             Partition("t", index, size, Enumerable.Range(index, 3).Select(one => (one % brokerCount) + 1))),
     ];
 
-    public static BalanceGoal Drain(string text) => new() { Drains = [.. DrainSource.Parse(text)] };
+    public static BalanceGoal Drain(string text) => new() { Drains = [.. ReassignFlags.ParseDrain(text)] };
 
     public static long[] BytesAfter(this BalancePlan plan) =>
         [.. plan.Brokers.Select(broker => plan.HeldAfter(broker.Id).Sum(static one => one.SizeBytes))];

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using FsCheck;
+using Testbed.Maintenance.Planning;
 using Testbed.Runner.Commands.Partitions;
 using Testbed.Tests.Shared;
 using Xunit;

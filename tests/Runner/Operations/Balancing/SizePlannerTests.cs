@@ -1,7 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Testbed.Operations;
+using Testbed.Maintenance.Planning;
+using Testbed.Maintenance.Queries;
 using Testbed.Runner.Commands.Partitions;
 using Xunit;
 using static Testbed.Tests.Runner.Layouts;
@@ -90,7 +91,9 @@ public sealed class SizePlannerTests
 
         var plan = Plan(Brokers(".."), all, new() { Topics = new HashSet<string> { "free" } });
 
-        Assert.Equal(Enumerable.Repeat("free", 4), new BalanceReport(plan).Proposed().Keys.Select(static one => one.Topic));
+        Assert.Equal(
+            Enumerable.Repeat("free", 4),
+            new BalanceReport(plan).Proposed().Keys.Select(static one => one.Topic));
     }
 
     [Fact]
@@ -145,7 +148,8 @@ public sealed class SizePlannerTests
             ["2,1 any,/b", "2,1 any,/c", "2,1 any,/c"],
             new BalanceReport(plan).Proposed().Values.Select(static one =>
                 $"{string.Join(',', one.Replicas)} {string.Join(',', one.Directories)}"));
-        Assert.All(new BalanceReport(plan).Current().Values, static one => Assert.Equal(["any", "/a"], one.Directories));
+        Assert.All(new BalanceReport(plan).Current().Values, static one =>
+            Assert.Equal(["any", "/a"], one.Directories));
     }
 
     [Theory]

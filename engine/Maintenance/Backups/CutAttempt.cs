@@ -1,0 +1,90 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Maintenance.Queries;
+using Testbed.Node.Controller;
+using Testbed.Node.Requests;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Maintenance.Backups;
+
+/// <summary>Tries once to take a cut. A change of leaders or partitions meanwhile makes it fail.</summary>
+internal sealed class CutAttempt(ClusterQueries queries)
+{
+    private const long TimeoutMs = ClusterQueries.TimeoutMs;
+
+    private readonly Uuid _id = queries.Shard.Random("backup").NextUuid();
+    private List<NodeId> _brokers = [];
+
+    /// <exception cref="MaintenanceException">
+    /// With the cause Unknown, another attempt may succeed.
+    /// </exception>
+    public async EngineTask<ClusterCut> Take()
+    {
+        var cluster = queries.Require(await queries.Admin.DescribeCluster(TimeoutMs));
+        _brokers = [.. cluster.Brokers.Select(static it => it.Id)];
+
+        // The first step opens the connections, so that no broker holds while another one is silent.
+        await AskAll(CutStep.End);
+        await AskAll(CutStep.Hold);
+        var answers = await AskAll(CutStep.Read);
+
+        // Only newer metadata than the cut shows that no other broker has led a partition.
+        var (metadata, image) = await NewestMetadata();
+        var told = _brokers.Zip(answers)
+            .SelectMany(static it => it.Second.Ends, static (it, ends) => (Broker: it.First, Ends: ends))
+            .ToLookup(static it => (it.Ends.TopicId, it.Ends.PartitionIndex, it.Ends.LeaderEpoch));
+        var partitions =
+            from topic in image.Topics
+            from partition in topic.Partitions
+            let name = new TopicPartition(topic.Name, partition.Index)
+            select told[(topic.Id, partition.Index, partition.LeaderEpoch.Value)].ToList() is [var it]
+                ? new CutPartition(name, it.Broker, it.Ends)
+                : throw Failure($"{name} has no leader that knows its end; see testbed health");
+        return new(metadata, [.. partitions]);
+    }
+
+    /// <summary>Lets the brokers go on. One that does not answer does so by itself.</summary>
+    public async EngineTask End() => await ClusterQueries.AskEach(_brokers, id => Ask(id, CutStep.End));
+
+    private static MaintenanceException Failure(string words) => new(StopCause.Unknown, words);
+
+    private async EngineTask<(byte[] Bytes, MetadataImage Image)> NewestMetadata()
+    {
+        var quorum = queries.Require(await queries.Admin.DescribeQuorum(TimeoutMs));
+        foreach (var broker in _brokers)
+        {
+            var answer = Require(broker, await Ask(broker, CutStep.Metadata));
+            if (answer.MetadataEnd >= quorum.HighWatermark.Value)
+            {
+                var bytes = answer.Metadata.ToArray();
+                return (bytes, RestoredCluster.ImageOf(bytes));
+            }
+        }
+        throw Failure("no broker has the newest metadata");
+    }
+
+    private async EngineTask<List<DescribeLogDirsResponseCut>> AskAll(CutStep step) =>
+        [.. _brokers.Zip(await ClusterQueries.AskEach(_brokers, id => Ask(id, step)), Require)];
+
+    private EngineTask<AdminResult<DescribeLogDirsResponseCut>> Ask(NodeId broker, CutStep step) =>
+        queries.Admin.LogDirectories.Cut(broker, new() { Id = _id, Step = (sbyte)step }, TimeoutMs);
+
+    private DescribeLogDirsResponseCut Require(
+        NodeId broker, AdminResult<DescribeLogDirsResponseCut> result) =>
+        result switch
+        {
+            { Error: ErrorCode.ClusterAuthorizationFailed } => throw new MaintenanceException(
+                StopCause.Denied, "a backup reads all records and credentials, so it needs a super user"),
+            { Value: null } => throw Failure($"broker {broker} does not answer: {queries.WordsOf(result)}"),
+            { Value.Id.IsZero: true } => throw new MaintenanceException(
+                StopCause.Refused,
+                $"broker {broker} runs Kafka or an earlier release. Upgrade it, or use testbed maintain "
+                    + "backup"),
+            { Value.IsDone: false } => throw Failure(
+                $"broker {broker} has answered too late, or another backup is taking its cut"),
+            _ => result.Value,
+        };
+}

@@ -1,0 +1,143 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Maintenance.Queries;
+using Testbed.Node.Boot;
+using Testbed.Node.Placement;
+
+namespace Testbed.Maintenance.Backups;
+
+/// <summary>
+/// Writes a broker's replicas from a backup into its new log directories. It writes only segments, and the
+/// broker's first start builds the rest from them, as after a crash.
+/// </summary>
+internal sealed class ReplicaRestore(RestoredCluster cluster, int broker)
+{
+    private const long SegmentBytes = 256 * 1024 * 1024;
+
+    private readonly List<SavedPartition> _partitions = [.. cluster.PartitionsOf(broker)];
+
+    public int ReplicaCount => _partitions.Count;
+
+    public long TotalBytes => _partitions.Sum(static it => it.SizeBytes);
+
+    /// <summary>Another thread may read this during the run.</summary>
+    public long WrittenBytes { get; private set; }
+
+    /// <summary>
+    /// Leaves a file in each directory that keeps the node from starting. Formatting follows.
+    /// </summary>
+    public async EngineTask Begin(IReadOnlyList<IDisk> disks)
+    {
+        foreach (var disk in disks)
+        {
+            // A second run for the same cluster writes the same files, so it may find some.
+            var (_, begun) = await AtomicText.Read(disk, NodeFormat.RestoringName);
+            var names = (await disk.List("")).Names;
+            if (begun != cluster.Id
+                && names.Any(static it => DirectoryNames.TryParse(it.TrimEnd('/'), out _)))
+            {
+                throw new MaintenanceException(
+                    StopCause.NodeExists,
+                    $"{disk.Name} has data of another cluster or backup. Empty it first");
+            }
+            Require(disk, await AtomicText.Write(disk, NodeFormat.RestoringName, cluster.Id));
+        }
+    }
+
+    /// <summary>Writes the replicas, and then lets the node start.</summary>
+    /// <exception cref="MaintenanceException">The store or a disk fails.</exception>
+    public async EngineTask Run(BackupStore store, IReadOnlyList<IDisk> disks)
+    {
+        var loads = disks.Select(static disk => new DiskLoad(disk)).ToList();
+        foreach (var saved in _partitions.OrderByDescending(static it => it.SizeBytes))
+        {
+            var load = loads.MinBy(static it => (it.Bytes, it.Starts.Count))!;
+            (load.Bytes, load.Starts[saved.Name]) = (load.Bytes + saved.SizeBytes, new(saved.Start));
+            Require(load.Disk, await PartitionDirectory.Make(load.Disk, $"{saved.Name}", saved.TopicId));
+            await WriteLog(store, load.Disk, saved);
+            Require(load.Disk, (await load.Disk.SyncDirectory($"{saved.Name}")).Status);
+        }
+        foreach (var load in loads)
+        {
+            var starts = OffsetCheckpoint.Format(load.Starts);
+            Require(load.Disk, await AtomicText.Write(load.Disk, OffsetCheckpoint.LogStartFile, starts));
+
+            // All is synced. Without this file, the controller would report a possible loss.
+            var synced = new DurabilityFile(await DurabilityFile.FilesOf(load.Disk), [], []);
+            Require(load.Disk, await synced.Write(load.Disk) ? IoStatus.Ok : IoStatus.Failed);
+        }
+        foreach (var disk in disks)
+        {
+            Require(disk, (await disk.Delete(NodeFormat.RestoringName)).Status);
+            Require(disk, (await disk.SyncDirectory("")).Status);
+        }
+    }
+
+    private static void Require(IDisk disk, IoStatus status)
+    {
+        if (status != IoStatus.Ok)
+        {
+            throw new MaintenanceException(
+                StopCause.NoRoom,
+                $"{disk.Name} cannot be written ({status}). Free space or check its permissions, and run "
+                    + "this again");
+        }
+    }
+
+    /// <summary>
+    /// An empty segment at the end keeps the end offset, also if compaction has left a gap.
+    /// </summary>
+    private async EngineTask WriteLog(BackupStore store, IDisk disk, SavedPartition saved)
+    {
+        var (pieces, first) = (saved.Pieces, 0);
+        while (first < pieces.Count)
+        {
+            var isNear = first == 0 && pieces[0].End - saved.Start <= int.MaxValue;
+            var baseOffset = isNear ? long.Min(saved.Start, pieces[0].Base) : pieces[first].Base;
+            var (count, bytes) = (1, (long)pieces[first].SizeBytes);
+            while (first + count < pieces.Count && bytes < SegmentBytes
+                && pieces[first + count].End - baseOffset <= int.MaxValue)
+            {
+                bytes += pieces[first + count++].SizeBytes;
+            }
+            await WriteSegment(store, disk, saved, baseOffset, pieces.GetRange(first, count));
+            first += count;
+        }
+        await WriteSegment(store, disk, saved, saved.End, []);
+    }
+
+    private async EngineTask WriteSegment(
+        BackupStore store, IDisk disk, SavedPartition saved, long baseOffset, List<SavedPiece> pieces)
+    {
+        var path = $"{saved.Name}/{LogFileNames.Segment(new(baseOffset))}";
+        var (status, file) = await disk.Open(path, OpenMode.OpenOrCreate);
+        Require(disk, status);
+        try
+        {
+            var position = 0L;
+            foreach (var piece in pieces)
+            {
+                var bytes = await store.Read(saved.ObjectOf(piece));
+                Require(disk, (await disk.Write(file!, position, [bytes])).Status);
+                position += bytes.Length;
+                WrittenBytes += bytes.Length;
+            }
+            Require(disk, (await disk.Sync(file!)).Status);
+        }
+        finally
+        {
+            disk.Close(file!);
+        }
+    }
+
+    private sealed class DiskLoad(IDisk disk)
+    {
+        public IDisk Disk => disk;
+
+        public long Bytes { get; set; }
+
+        public SortedDictionary<TopicPartition, Offset> Starts { get; } = [];
+    }
+}
