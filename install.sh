@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds and installs the testbed program as one file, or the NuGet packages. Building needs the .NET 10 SDK.
+# Builds and installs the testbed program as one file, or the NuGet packages. Building needs the .NET 11 SDK.
 set -eu
 
 usage() {
@@ -134,8 +134,8 @@ elif $uninstall; then
 fi
 
 if [ -z "$archive" ] || $packages; then
-    dotnet --list-sdks 2>/dev/null | grep -q '^10\.' ||
-        fail "the .NET 10 SDK is missing. Install it from https://dot.net and put dotnet on the PATH."
+    dotnet --list-sdks 2>/dev/null | grep -q '^11\.' ||
+        fail "the .NET 11 SDK is missing. Install it from https://dot.net and put dotnet on the PATH."
 fi
 if ! mkdir -p -- "$to" || [ ! -w "$to" ]; then
     fail "cannot write to $to. Choose another folder with --to."

@@ -17,11 +17,11 @@ project() {
 <Project Sdk="$2">
   <PropertyGroup>
     <OutputType>Exe</OutputType>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <ImplicitUsings>enable</ImplicitUsings>
     <Nullable>enable</Nullable>
     <WarningsAsErrors>nullable</WarningsAsErrors>
-    <AnalysisLevel>10.0-recommended</AnalysisLevel>
+    <AnalysisLevel>11.0-recommended</AnalysisLevel>
     <CodeAnalysisTreatWarningsAsErrors>true</CodeAnalysisTreatWarningsAsErrors>
   </PropertyGroup>
   <ItemGroup>$3</ItemGroup>
@@ -35,7 +35,7 @@ dotnet build Host -p:NuGetAudit=false -p:RestoreAdditionalProjectSources="$feed"
 
 mkdir data
 TMPDIR=$scratch/data ASPIRE_ALLOW_UNSECURED_TRANSPORT=true ASPIRE_VERSION_CHECK_DISABLED=true \
-    ASPIRE_DASHBOARD_TELEMETRY_OPTOUT=true Host/bin/Debug/net10.0/Host
+    ASPIRE_DASHBOARD_TELEMETRY_OPTOUT=true Host/bin/Debug/net11.0/Host
 
 # The orchestrator stops its resources after the host has ended.
 timeout 60 bash -c 'while compgen -G "data/testbed-cluster-*" >/dev/null; do sleep 1; done'

@@ -17,7 +17,7 @@ sed -i '/"Confluent.Kafka"/d' Old/Worker/*.csproj
 # The build names the missing line only if neither the test project nor its service names the client.
 mkdir Bare Service
 project() {
-    echo "<Project Sdk='Microsoft.NET.Sdk'><PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+    echo "<Project Sdk='Microsoft.NET.Sdk'><PropertyGroup><TargetFramework>net11.0</TargetFramework></PropertyGroup>
         <ItemGroup>$2</ItemGroup></Project>" >"$1/$1.csproj"
 }
 expect_advice() {

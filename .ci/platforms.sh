@@ -131,7 +131,7 @@ test_template() {
     quietly dotnet new install "$scratch"/feed/Testbed.Templates.*.nupkg --debug:custom-hive "$scratch/hive"
     quietly dotnet new testbed-tests -o Greetings --debug:custom-hive "$scratch/hive"
     build Greetings -p:RestoreAdditionalProjectSources="$scratch/feed" -p:RestorePackagesPath="$scratch/packages"
-    test_on_wine "$scratch/Greetings/bin/Release/net10.0/Greetings"
+    test_on_wine "$scratch/Greetings/bin/Release/net11.0/Greetings"
 }
 
 # Publishes for Windows in Swedish, from a copy that has CRLF line ends and an unusual path.

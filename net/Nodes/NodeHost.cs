@@ -321,7 +321,7 @@ public sealed class NodeHost : IAsyncDisposable
     private async Task Watch()
     {
         var end = _shard.Completion;
-        while (await Task.WhenAny(end, Task.Delay(DirectoryCheckPause)).ConfigureAwait(false) != end)
+        while (!await end.EndsWithin(DirectoryCheckPause).ConfigureAwait(false))
         {
             foreach (var directory in _logDirectories.Where(PathOperations.IsGone))
             {
@@ -338,7 +338,7 @@ public sealed class NodeHost : IAsyncDisposable
     private async Task WatchKeys()
     {
         var end = _shard.Completion;
-        while (await Task.WhenAny(end, Task.Delay(DirectoryCheckPause)).ConfigureAwait(false) != end)
+        while (!await end.EndsWithin(DirectoryCheckPause).ConfigureAwait(false))
         {
             _security.CheckFiles(Report);
         }

@@ -106,7 +106,7 @@ internal enum MaintenanceKind
     ReplaceDisk,
     Backup,
 
-    /// <summary>The backup is that of this moment, so no record may be lost.</summary>
+    /// <summary>The commands leave the disks as they are, which the procedure must notice.</summary>
     Restore,
 
     /// <summary>A restart that installs a release which lacks share.version 2.</summary>

@@ -82,6 +82,11 @@ internal static class PlantedProcedureBugs
             new($"{Procedures}/DiskProcedure.cs", "await _gate.VerifyCopies(node);", ""),
         ]) { Replicas = 3 },
 
+        // A restore says that it is complete, although the nodes have kept their directories.
+        new("restore-misses-its-folders", ["V10"], [
+            new($"{Procedures}/BackupProcedure.cs", ".Contains(begun)", ".Count < 0"),
+        ]) { Replicas = 3 },
+
         // A drain puts a partition's replicas into fewer racks.
         new("drain-gives-up-a-rack", ["V9"], [
             new("engine/Maintenance/Planning/DrainPlanner.cs", "has.Count < had.Count", "has.Count < 0"),

@@ -37,7 +37,7 @@ public sealed partial class AdministrationAgainstKafkaTests(KafkaBroker kafka) :
         {
             await AssertSame($"configs --describe {question}");
         }
-        var json = JsonDocument.Parse((await Run("configs --describe --topic s --json")).Text).RootElement[0];
+        var json = JsonElement.Parse((await Run("configs --describe --topic s --json")).Text)[0];
         Assert.Equal("s", json.GetProperty("entityName").GetString());
         var policy = json.GetProperty("configs").GetProperty("cleanup.policy");
         Assert.Equal("compact,delete", policy.GetProperty("value").GetString());
@@ -73,7 +73,7 @@ public sealed partial class AdministrationAgainstKafkaTests(KafkaBroker kafka) :
             await AssertSame($"configs --describe {question}");
         }
         var described = await Run("configs --describe --user ann --json");
-        var json = JsonDocument.Parse(described.Text).RootElement[0];
+        var json = JsonElement.Parse(described.Text)[0];
         Assert.Equal("ann", json.GetProperty("entity")[0].GetProperty("entityName").GetString());
         Assert.Equal(1000, json.GetProperty("quotas").GetProperty("producer_byte_rate").GetDouble());
         var refused = await Run("configs --alter --user ann --add-config speed=1");
@@ -113,7 +113,7 @@ public sealed partial class AdministrationAgainstKafkaTests(KafkaBroker kafka) :
             Assert.Equal(Moving().Replace(theirs, "N"), Moving().Replace(ours.Text, "N"));
         }
         Assert.StartsWith("ClusterId: ", (await Run("quorum describe")).Text);
-        var json = JsonDocument.Parse((await Run("quorum describe --json")).Text).RootElement;
+        var json = JsonElement.Parse((await Run("quorum describe --json")).Text);
         Assert.Equal(1, json.GetProperty("leaderId").GetInt32());
         Assert.Equal(0, json.GetProperty("voters")[0].GetProperty("lag").GetInt64());
     }
@@ -130,7 +130,7 @@ public sealed partial class AdministrationAgainstKafkaTests(KafkaBroker kafka) :
         Assert.Matches($"^ *{row[0]}  {row[1]}:{row[2]} +[0-9]+ +0  unfenced$", ours.Lines[2]);
         Assert.Equal(3, ours.Lines.Length);
 
-        var json = JsonDocument.Parse((await Run("brokers --json")).Text).RootElement;
+        var json = JsonElement.Parse((await Run("brokers --json")).Text);
         Assert.Equal(1, json.GetProperty("controllerId").GetInt32());
         Assert.InRange(json.GetProperty("brokers")[0].GetProperty("leads").GetInt32(), 5, 100);
     }

@@ -26,7 +26,7 @@ public sealed class AgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBr
         var ours = await Run("topics --describe --topic a");
         Assert.Equal(await Kafka("", "topics --describe --topic a"), ours.Text);
 
-        var json = JsonDocument.Parse((await Run("topics --describe --topic a --json")).Text).RootElement[0];
+        var json = JsonElement.Parse((await Run("topics --describe --topic a --json")).Text)[0];
         Assert.Equal(3, json.GetProperty("partitions").GetArrayLength());
         Assert.Equal("2000000", json.GetProperty("configs").GetProperty("segment.bytes").GetString());
 

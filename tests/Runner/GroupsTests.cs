@@ -74,7 +74,7 @@ public sealed class GroupsTests(OwnBroker broker) : IClassFixture<OwnBroker>
         await File.WriteAllTextAsync(file, "\"set\",\"set\",0,2\nother,set,0,1\n");
         var done = await Run($"groups --reset-offsets --group set --from-file {file} --execute --json");
         File.Delete(file);
-        var json = JsonDocument.Parse(done.Text).RootElement[0];
+        var json = JsonElement.Parse(done.Text)[0];
         Assert.True(json.GetProperty("executed").GetBoolean());
         Assert.Equal(2, json.GetProperty("offsets")[0].GetProperty("offset").GetInt64());
 

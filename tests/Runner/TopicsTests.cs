@@ -39,7 +39,7 @@ public sealed class TopicsTests(OwnBroker broker) : IClassFixture<OwnBroker>
     {
         await Run("topics --create --topic known");
         var byName = await Run("topics --describe --topic known --json");
-        var id = JsonDocument.Parse(byName.Text).RootElement[0].GetProperty("topicId").GetString();
+        var id = JsonElement.Parse(byName.Text)[0].GetProperty("topicId").GetString();
         Assert.Equal(byName.Text, (await Run($"topics --describe --topic-id {id} --json")).Text);
 
         await Run("topics --delete --topic known");

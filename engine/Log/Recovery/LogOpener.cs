@@ -25,10 +25,7 @@ internal static class LogOpener
             shard, logDir.Disk, directory, at => settings.IsCompacted || at <= cleanedEnd);
         var problem = logDir.OfflineReason ?? await contents.Read();
         var isAdopted = opening.NeedsGapMarker && !contents.Has(GapMarker.FileName);
-        if (isAdopted)    // Kafka may have compacted or truncated the log
-        {
-            opening = opening with { GapsEnd = new Offset(long.MaxValue), SyncedEnd = Offset.Zero };
-        }
+        opening = isAdopted ? AfterKafka(opening) : opening;
         var recovery = New(isClean: opening.IsClean);
         if (problem is null)
         {
@@ -147,4 +144,8 @@ internal static class LogOpener
             });
         }
     }
+
+    /// <summary>Kafka may have compacted or truncated the log.</summary>
+    private static LogOpening AfterKafka(LogOpening opening) =>
+        opening with { GapsEnd = new Offset(long.MaxValue), SyncedEnd = Offset.Zero };
 }

@@ -157,7 +157,7 @@ internal sealed class PartitionCopy(
         {
             return;
         }
-        var (content, at) = (GC.AllocateUninitializedArray<byte>(_heldBytes), 0);
+        var (content, at) = (new byte[_heldBytes], 0);
         foreach (var batch in _batches)
         {
             batch.CopyTo(content.AsMemory(at));

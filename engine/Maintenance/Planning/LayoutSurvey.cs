@@ -17,7 +17,7 @@ namespace Testbed.Maintenance.Planning;
 /// <param name="Running">The running reassignments.</param>
 internal sealed record LayoutSurvey(
     IReadOnlyList<SurveyedBroker> Brokers,
-    IReadOnlyDictionary<TopicPartition, PartitionDescription> Partitions,
+    SortedDictionary<TopicPartition, PartitionDescription> Partitions,
     IReadOnlyDictionary<TopicPartition, ReassignmentDescription> Running)
 {
     /// <summary>The partitions that brokers store, but that the metadata does not show.</summary>
@@ -54,17 +54,17 @@ internal sealed record LayoutSurvey(
         var moves = queries.Require(await admin.Partitions.ListReassignments(TimeoutMs));
         return new(
             brokers,
-            partitions.ToDictionary(static it => it.Name, static it => it.Now),
+            new(partitions.ToDictionary(static it => it.Name, static it => it.Now)),
             moves.ToDictionary(static it => it.Partition));
     }
 
     /// <summary>Returns the cluster as it would be if the running reassignments were cancelled.</summary>
     public LayoutSurvey WithoutMoves() => new(
         Brokers,
-        Partitions.ToDictionary(static it => it.Key, it => it.Value with
+        new(Partitions.ToDictionary(static it => it.Key, it => it.Value with
         {
             Replicas = [.. it.Value.Replicas.Except(Running.GetValueOrDefault(it.Key)?.Adding ?? [])],
-        }),
+        })),
         new Dictionary<TopicPartition, ReassignmentDescription>());
 
     /// <exception cref="MaintenanceException">

@@ -1,4 +1,5 @@
 using System;
+using System.Diagnostics.CodeAnalysis;
 
 namespace Testbed.Wire.Records;
 
@@ -22,6 +23,7 @@ internal readonly ref struct OptionalBytes
 
     public static implicit operator OptionalBytes(ReadOnlySpan<byte> bytes) => new(bytes);
 
+    [SuppressMessage("Performance", "CA1517", Justification = "The conversion above takes a ReadOnlySpan.")]
     public static implicit operator OptionalBytes(Span<byte> bytes) => new(bytes);
 
     public static implicit operator OptionalBytes(byte[]? bytes) =>

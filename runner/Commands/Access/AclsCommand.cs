@@ -71,7 +71,7 @@ internal sealed class AclsCommand(AclFlags flags, Output output, ParseResult par
         if (!parsed.GetValue(flags.Force) && await Find(session, filters, cancel) is [_, ..] found)
         {
             Lines("Matching", found).ToList().ForEach(output.Error.WriteLine);
-            await output.Error.WriteLineAsync("Remove these ACLs? (y/n)");
+            await output.Error.WriteLineAsync("Remove these ACLs? (y/n)", cancel);
             using var input = new StreamReader(output.In, leaveOpen: true);
             var answer = await Task.Run(input.ReadLine, cancel).WaitAsync(cancel);
             if (answer?.Trim().ToUpperInvariant() is not ("Y" or "YES"))
@@ -82,7 +82,7 @@ internal sealed class AclsCommand(AclFlags flags, Output output, ParseResult par
         var removed = await session.Change(admin => admin.Acls.Delete(filters, TimeoutMs), cancel);
         if (removed.Count == 0)
         {
-            await output.Error.WriteLineAsync("no ACL matches; testbed acls --list shows all ACLs");
+            await output.Error.WriteLineAsync("no ACL matches; testbed acls --list shows all ACLs", cancel);
         }
         Print("Removed", removed);
     }

@@ -103,7 +103,8 @@ internal sealed class QuorumVoterCommands(ClientFlags client, Output output)
         {
             await output.Error.WriteLineAsync(
                 $"DRY RUN: controller {id} would be {(isAdded ? $"added with {listener}" : "removed")}"
-                    + (unregisters ? " and unregistered" : ""));
+                    + (unregisters ? " and unregistered" : ""),
+                cancel);
             return;
         }
         await session.Query(

@@ -94,7 +94,7 @@ internal sealed class LeaderElectionCommand
         }
         if (outcomes.Count == 0)
         {
-            await output.Error.WriteLineAsync("no partition needs an election");
+            await output.Error.WriteLineAsync("no partition needs an election", cancel);
         }
         return PartitionFailures.Report(output, [.. outcomes.Where(IsFailure)]);
 

@@ -1,6 +1,7 @@
 using System;
 using System.Diagnostics;
 using System.Threading.Tasks;
+using Testbed.Net;
 
 namespace Testbed.Runner.Commands.Terminal;
 
@@ -39,7 +40,7 @@ internal sealed class ProgressLine(Output output)
     /// <summary>Shows the text again and again, until the task has ended.</summary>
     public async Task ShowDuring(Task task, Func<string> text)
     {
-        while (await Task.WhenAny(task, Task.Delay(OnTerminal)) != task)
+        while (!await task.EndsWithin(OnTerminal))
         {
             Show(text);
         }

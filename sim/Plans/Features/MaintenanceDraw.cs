@@ -67,7 +67,9 @@ internal static class MaintenanceDraw
     /// </summary>
     public static Plan Alone(Plan plan, Prng random)
     {
-        if (!HealthDraw.CanAsk(plan) || plan.Nodes.Count(static it => it.IsBroker) < BrokersMin)
+        var producers = plan.Clients.OfType<ProducerPlan>().Take(2).ToList();
+        if (!HealthDraw.CanAsk(plan) || producers is []
+            || plan.Nodes.Count(static it => it.IsBroker) < BrokersMin)
         {
             return plan;
         }
@@ -75,7 +77,8 @@ internal static class MaintenanceDraw
         {
             DurationMs = FormedMs + 1_500,
             Faults = [],
-            Clients = [.. plan.Clients.OfType<ProducerPlan>().Take(2)],
+            Clients = [.. producers],
+            Topics = [.. plan.Topics.Where(topic => producers.Exists(it => it.Topic == topic.Name))],
         };
         List<int> all = [.. random.Shuffled(plan.Nodes).Select(static it => it.Id)];
         int[] broker = [random.Shuffled(plan.Nodes.Where(static it => it.IsBroker))[0].Id];

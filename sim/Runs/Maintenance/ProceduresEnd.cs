@@ -55,6 +55,8 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
                 && !isVoter => "it is no voter",
             MaintenanceKind.Restart or MaintenanceKind.Downgrade
                 when !task.Nodes.All(owner.Shell.HasStarted) => "it has left one out",
+            MaintenanceKind.Restore when !owner.WasWarned && !owner.Shell.Exit!.IsDownConfirmed =>
+                "no disk has changed",
             _ when task.StopsAll && !stage.Machines.HasWholeCopy
                 && !(owner.WasWarned && task.Nodes.Count < cluster.Machines.Count) =>
                 "its copies are not of one moment",
@@ -73,6 +75,10 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
         if (IsForbidden(task, stop.Cause))
         {
             World.Promises.Count(PromiseId);
+            if (stop.Cause == StopCause.NotRestored)
+            {
+                World.Trace.Mark(new NodeId(task.Nodes[0]), "procedure-restore");
+            }
             return true;
         }
 
@@ -139,6 +145,7 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
             StopCause.LosesRack => Replicas(node).Any(it => NeedsRackOf(node, it)),
             StopCause.TooFewVoters => voters.Contains(node) && voters.Count < 3,
             StopCause.StaticQuorum => voters.Contains(node) && stage.ListenerOf(node) is null,
+            StopCause.NotRestored => task.Procedure == MaintenanceKind.Restore,
             StopCause.NodeLeftOut => task.Nodes.Count < cluster.Machines.Count,
             StopCause.TooNewForKafka => !OlderRelease.CanRunIn(cluster.NewestMetadata)
                 || cluster.NewestMetadata.FeatureLevel(Features.TieredStorage) > 0,

@@ -82,7 +82,7 @@ internal static class BrokerDecisions
             && (hasOwnDisks || previous != known.Epoch);
         var hasMoved = known?.Endpoints.Any(old => request.Listeners.TrueForAll(
             listener => listener.Host != old.Address.Host))
-            ?? step.Before.PartitionsOn(new NodeId(id)).Any();
+            ?? step.Before.PartitionsOn(new NodeId(id)).Count > 0;
         var isAlive = known is { IsFenced: false } && step.IsConfirmed(id)
             && step.Now.MsSince(step.Term.SilentSince(id)) < step.Term.SessionMs / 4;
         var isCopy =

@@ -10,15 +10,15 @@ public class VerdictTests
 {
     private const string Engine =
         "Passed!  - Failed:     0, Passed:   116, Skipped:     0, "
-        + "Total:   116, Duration: 4 s - Engine.dll (net10.0)\n";
+        + "Total:   116, Duration: 4 s - Engine.dll (net11.0)\n";
 
     private const string Sim =
         "Passed!  - Failed:     0, Passed:    20, Skipped:     3, "
-        + "Total:    23, Duration: 9 s - Sim.dll (net10.0)\n";
+        + "Total:    23, Duration: 9 s - Sim.dll (net11.0)\n";
 
     private const string Net =
         "Failed!  - Failed:     2, Passed:     5, Skipped:     0, "
-        + "Total:     7, Duration: 1 s - Net.dll (net10.0)\n";
+        + "Total:     7, Duration: 1 s - Net.dll (net11.0)\n";
 
     [Fact]
     public void Results_are_added_up() =>

@@ -42,7 +42,7 @@ if [[ -z ${CHANGED:-} && ' Interop Runner Set!=Slow ' == *" $name "* ]]; then
 fi
 [[ $name != "${FAILING:-}" ]] || { printf 'half a line'; exit 1; }
 for project in $projects; do
-    echo "Passed!  - Failed: 0, Passed: 1, Skipped: 0, Total: 1, Duration: 1 s - Testbed.Tests.$project.dll (net10.0)"
+    echo "Passed!  - Failed: 0, Passed: 1, Skipped: 0, Total: 1, Duration: 1 s - Testbed.Tests.$project.dll (net11.0)"
 done
 END
 

@@ -58,8 +58,8 @@ internal sealed class FolderCycles
         DelegateDeclarationSyntax type => type.Identifier.Text,
         MethodDeclarationSyntax { ParameterList.Parameters: [var first, ..] } method
             when first.Modifiers.Any(SyntaxKind.ThisKeyword) => method.Identifier.Text,
-        MethodDeclarationSyntax { Parent: ExtensionDeclarationSyntax } it => it.Identifier.Text,
-        PropertyDeclarationSyntax { Parent: ExtensionDeclarationSyntax } it => it.Identifier.Text,
+        MethodDeclarationSyntax { Parent: ExtensionBlockDeclarationSyntax } it => it.Identifier.Text,
+        PropertyDeclarationSyntax { Parent: ExtensionBlockDeclarationSyntax } it => it.Identifier.Text,
         _ => null,
     };
 

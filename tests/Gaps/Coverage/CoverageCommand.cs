@@ -60,7 +60,7 @@ internal sealed class CoverageCommand(Output output)
         await using var kill = stop.Register(() => process.Kill(entireProcessTree: true));
         while (await process.StandardOutput.ReadLineAsync(stop) is { } line)
         {
-            await output.Error.WriteLineAsync(line);
+            await output.Error.WriteLineAsync(line, stop);
         }
         await process.WaitForExitAsync(stop);
         return process.ExitCode;

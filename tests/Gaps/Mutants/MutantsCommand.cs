@@ -58,7 +58,7 @@ internal sealed class MutantsCommand(Output output)
     private async Task<int> Run(ParseResult parsed, CancellationToken stop)
     {
         var (recipe, seeds) = (_plan.Recipe(parsed), new SeedQueue(SeedFlag.Read(parsed, _seeds)));
-        await output.Error.WriteLineAsync("Drawing and compiling the mutants.");
+        await output.Error.WriteLineAsync("Drawing and compiling the mutants.", stop);
         var mutants =
             MutantSample.Draw(Get(_sample), Get(_count), [.. parsed.GetValue(_paths)!.Select(InRoom)]);
         using var copy = new ProgramCopy();

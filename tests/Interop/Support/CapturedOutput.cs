@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Net;
 
 namespace Testbed.Tests.Interop;
 
@@ -52,7 +53,7 @@ internal sealed class CapturedOutput
                 grown = _grown.Task;
             }
             var left = within - since.Elapsed;
-            if (left <= TimeSpan.Zero || await Task.WhenAny(grown, Task.Delay(left)) != grown)
+            if (left <= TimeSpan.Zero || !await grown.EndsWithin(left))
             {
                 return false;
             }

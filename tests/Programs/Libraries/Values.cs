@@ -1,4 +1,3 @@
-using System.Globalization;
 using Ardalis.SmartEnum;
 using CsvHelper;
 using Humanizer;
@@ -28,8 +27,8 @@ public static class Values
 
     public static string UseCsvHelper()
     {
-        using var reader = new CsvReader(new StringReader("Item\ntea"), CultureInfo.InvariantCulture);
-        return reader.GetRecords<Order>().Single().Item;
+        using var reader = CsvReader.FromText("Item\ntea");
+        return reader.Read() ? reader.Current["Item"].ToString() : "";
     }
 
     public static string UseMapster() => Order.Tea.Adapt<OrderView>().Item;

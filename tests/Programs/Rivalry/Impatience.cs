@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -67,6 +68,7 @@ internal sealed class Impatience(Intake intake)
         await Task.Run(Step, timeout.Token);
     }
 
+    [SuppressMessage("Reliability", "CA2027", Justification = "Services wait in this way.")]
     private async Task WithDelay()
     {
         var step = Task.Run(Step);

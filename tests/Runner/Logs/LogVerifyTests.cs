@@ -81,7 +81,7 @@ public sealed class LogVerifyTests(GoldenDirectories golden) : IClassFixture<Gol
     {
         var run = await Invocation.Run("log", "verify", golden.PathOf("single-damaged/before"), "--json");
 
-        var kinds = run.Lines.Select(static line => JsonDocument.Parse(line).RootElement)
+        var kinds = run.Lines.Select(static line => JsonElement.Parse(line))
             .Select(static each => each.GetProperty("kind").GetString()).ToList();
         Assert.Equal(2, kinds.Count(static kind => kind == "problem"));
         Assert.Equal("verdict", kinds[^1]);

@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Net;
 using Testbed.Operations;
 using Testbed.Runner.Commands;
 using Testbed.Runner.Commands.Terminal;
@@ -23,7 +24,7 @@ public sealed class FoundingTests : IAsyncLifetime, IDisposable
     public async Task Empty_controllers_wait_until_one_has_the_flag()
     {
         Task[] serving = [Start(1), Start(2), Start(3)];
-        await Task.WhenAny(Task.WhenAny(serving), Task.Delay(4_000));
+        await Task.WhenAny(serving).EndsWithin(TimeSpan.FromSeconds(4));
         Assert.DoesNotContain(serving, static it => it.IsCompleted);
 
         await Stop(3);

@@ -28,7 +28,7 @@ public sealed class ExploreTests : IDisposable
     {
         var run = await Explore(_folder.Save(FailingPlan.Of(1)), "--runs", "4", "--json");
         Assert.Equal(ExitCode.Failed, run.ExitCode);
-        var lines = run.Lines.Select(static line => JsonDocument.Parse(line).RootElement).ToList();
+        var lines = run.Lines.Select(static line => JsonElement.Parse(line)).ToList();
         var saved = Directory.GetFiles(_folder.PathOf("failures"));
         Assert.Equal(saved.Length, lines[^1].GetProperty("brokenPromises").GetInt32());
         Assert.Equal(saved.Length + 1, lines.Count);

@@ -56,7 +56,7 @@ public sealed class PlanCommandsTests
         Assert.All(FaultKinds.All, kind => Assert.NotEmpty(words.WhatItDoes(kind)));
 
         var json = (await Invocation.Run("sim", "faults", "--json")).Lines;
-        var first = JsonDocument.Parse(json[0]).RootElement;
+        var first = JsonElement.Parse(json[0]);
         Assert.Equal(FaultKinds.All[0].Name, first.GetProperty("kind").GetString());
         Assert.Equal(
             words.Parameters(FaultKinds.All[0]).Select(static parameter => parameter.Key),

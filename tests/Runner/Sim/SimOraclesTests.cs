@@ -24,7 +24,7 @@ public sealed class SimOraclesTests
     public async Task JSON_has_an_object_per_promise()
     {
         var run = await Invocation.Run("sim", "oracles", "--json");
-        var rows = Array.ConvertAll(run.Lines, static line => JsonDocument.Parse(line).RootElement);
+        var rows = Array.ConvertAll(run.Lines, static line => JsonElement.Parse(line));
         var row = rows.Single(static row => row.GetProperty("id").GetString() == "S3");
         Assert.Equal("oracle", row.GetProperty("watch").GetString());
         Assert.Equal("CleanMarker", row.GetProperty("by").GetString());

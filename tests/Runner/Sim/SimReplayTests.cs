@@ -62,7 +62,7 @@ public sealed class SimReplayTests : IDisposable
         var run = await Invocation.Run("sim", "replay", path, "--json");
 
         Assert.Equal((ExitCode.Failed, 1), (run.ExitCode, run.Lines.Length));
-        var json = JsonDocument.Parse(run.Text).RootElement;
+        var json = JsonElement.Parse(run.Text);
         Assert.False(json.GetProperty("ok").GetBoolean());
         var promise = $"{json.GetProperty("promise")}: {json.GetProperty("violation").GetString()}";
         Assert.Equal(told[0], $"broken promise {promise}");
@@ -84,7 +84,7 @@ public sealed class SimReplayTests : IDisposable
         Assert.StartsWith("seed 1 stopped events=", run.Lines[^1]);
 
         run = await Invocation.Run("sim", "replay", path, "--until", "1.55", "--state", "1", "--json");
-        var state = JsonDocument.Parse(run.Lines[0]).RootElement;
+        var state = JsonElement.Parse(run.Lines[0]);
         Assert.Equal("without power", state.GetProperty("condition").GetString());
         Assert.Empty(state.GetProperty("partitions").EnumerateArray());
         var log = state.GetProperty("files").EnumerateArray()

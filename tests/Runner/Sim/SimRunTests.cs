@@ -33,7 +33,7 @@ public sealed class SimRunTests
     {
         var run = await Run($"--seeds 1..2 {Short} --json");
         Assert.Equal((ExitCode.Ok, 2), (run.ExitCode, run.Lines.Length));
-        var second = JsonDocument.Parse(run.Lines[1]).RootElement;
+        var second = JsonElement.Parse(run.Lines[1]);
         Assert.Equal(2, second.GetProperty("seed").GetInt32());
         Assert.True(second.GetProperty("ok").GetBoolean());
         Assert.True(second.GetProperty("simulatedSeconds").GetDouble() >= 5);

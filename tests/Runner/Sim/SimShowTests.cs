@@ -18,7 +18,7 @@ public sealed class SimShowTests
         using var folder = new PageFolder();
         var shown = await folder.Show("--seed 1 --seconds 3");
         var run = await Invocation.Run("sim run --seed 1 --seconds 3 --json".Split(' '));
-        var verdict = JsonDocument.Parse(run.Text).RootElement;
+        var verdict = JsonElement.Parse(run.Text);
 
         var data = shown.Data;
         Assert.Equal("1", data.GetProperty("seed").GetString());

@@ -97,7 +97,7 @@ public sealed class SweepMergeTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private static JsonElement Json(string text) => JsonDocument.Parse(text).RootElement;
+    private static JsonElement Json(string text) => JsonElement.Parse(text);
 
     private static async Task Refuses(string words, params string[] files)
     {

@@ -99,10 +99,10 @@ public sealed class SweepTests : IDisposable
     {
         var run = await Run(Settings() with { Programs = [StrangeWorker.With("death")] }, isJson: true);
         Assert.Equal((ExitCode.Failed, 2), (run.ExitCode, run.Lines.Length));
-        var failure = JsonDocument.Parse(run.Lines[0]).RootElement;
+        var failure = JsonElement.Parse(run.Lines[0]);
         Assert.Equal(StrangeWorker.DeadlySeed, failure.GetProperty("seed").GetUInt64());
         Assert.Contains("its process ended with exit code", failure.GetProperty("violation").GetString());
-        Assert.Equal(4, JsonDocument.Parse(run.Lines[1]).RootElement.GetProperty("seeds").GetInt32());
+        Assert.Equal(4, JsonElement.Parse(run.Lines[1]).GetProperty("seeds").GetInt32());
     }
 
     [Theory]

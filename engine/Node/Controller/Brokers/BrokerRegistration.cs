@@ -156,7 +156,7 @@ internal static class BrokerRegistration
         image.Broker(new NodeId(request.BrokerId)) is { } known
             ? !known.Endpoints.Select(static endpoint => endpoint.Address)
                 .SequenceEqual(request.Listeners.Select(static it => new NetworkAddress(it.Host, it.Port)))
-            : image.PartitionsOn(new NodeId(request.BrokerId)).Any();
+            : image.PartitionsOn(new NodeId(request.BrokerId)).Count > 0;
 
     private static ErrorCode Refusal(MetadataDraft draft, BrokerRegistrationRequest request)
     {

@@ -5,7 +5,7 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 
-namespace Testbed.Runner.Commands.Cluster.Maintenance;
+namespace Testbed.Runner.Commands.Cluster;
 
 /// <summary>
 /// Finds the programs that a shell has started. They share the terminal's process group, as ssh and sudo

@@ -7,8 +7,8 @@ using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Maintenance.Procedures;
+using Testbed.Net;
 using Testbed.Operations.Sessions;
-using Testbed.Runner.Commands.Cluster.Maintenance;
 using Testbed.Runner.Commands.Terminal;
 
 namespace Testbed.Runner.Commands.Cluster;
@@ -27,7 +27,7 @@ internal sealed class ShellNodeControl(
     /// </summary>
     private const string Launch = """exec sh -c "$0" hook "$1" >&2""";
 
-    private const long GraceMs = 10_000;
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
 
     public EngineOp<string?> Run(NodeAction action, int node, long? limitMs)
     {
@@ -52,13 +52,6 @@ internal sealed class ShellNodeControl(
         return ended;
     }
 
-    private static async Task<bool> Ends(Task exited, long? limitMs)
-    {
-        var limit = TimeSpan.FromMilliseconds(limitMs ?? Timeout.Infinite);
-        await exited.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return exited.IsCompleted;
-    }
-
     /// <summary>A child of the command that starts a node may be that node.</summary>
     private static void End(Process shell, NodeAction action)
     {
@@ -76,10 +69,10 @@ internal sealed class ShellNodeControl(
             using var shell = Process.Start("sh", ["-c", Launch, command, $"{node}"]);
             await using var forwarding = interrupted.Register(() => End(shell, action));
             var exited = shell.WaitForExitAsync(CancellationToken.None);
-            if (!await Ends(exited, limitMs))
+            if (!await exited.EndsWithin(TimeSpan.FromMilliseconds(limitMs ?? Timeout.Infinite)))
             {
                 End(shell, action);
-                if (!await Ends(exited, GraceMs))
+                if (!await exited.EndsWithin(Grace))
                 {
                     shell.Kill(entireProcessTree: action != NodeAction.Start);
                 }

@@ -1,11 +1,9 @@
 using System;
 using System.Collections.Generic;
-using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Text.Json;
 using CsvHelper;
-using CsvHelper.Configuration;
 using Testbed.Node.Settings;
 using Testbed.Operations;
 using Testbed.Operations.Text;
@@ -17,7 +15,7 @@ namespace Testbed.Runner.Commands.Test;
 internal static class CsvInput
 {
     /// <summary>If several fit alike, the first wins, because texts and numbers often have a comma.</summary>
-    private static readonly string[] Delimiters = ["\t", ";", ","];
+    private static readonly char[] Delimiters = ['\t', ';', ','];
 
     public static bool IsCsvFile(string path) =>
         Path.GetExtension(path).ToLowerInvariant() is ".csv" or ".tsv";
@@ -52,24 +50,26 @@ internal static class CsvInput
         : default;
 
     /// <summary>Leaves out empty rows, and the line with which a spreadsheet names its delimiter.</summary>
-    private static List<Row> RowsOf(string text, string delimiter)
+    private static List<Row> RowsOf(string text, char delimiter)
     {
         var isBroken = false;
-        var settings = new CsvConfiguration(CultureInfo.InvariantCulture)
+        var options = new CsvReaderOptions
         {
-            Delimiter = delimiter,
-            IgnoreBlankLines = false,
-            TrimOptions = TrimOptions.Trim,
-            BadDataFound = found => isBroken |= found.Field.TrimStart(' ').StartsWith('"'),
+            Separator = delimiter,
+            HasHeader = false,
+            TrimWhitespace = true,
+            TrackLineNumbers = true,
+
+            // A quote inside a field is text, as in 5" disk. It may hide a later one that is never closed.
+            OnMalformedRecord = found => isBroken = found.Reason != CsvMalformedReason.StrayQuote
+                || found.RawRecord.AsSpan().ContainsAny('\r', '\n'),
         };
-        using var parser = new CsvParser(new StringReader(text), settings);
+        using var reader = CsvReader.FromText(text, options);
         var rows = new List<Row>();
-        for (var line = 1; parser.Read(); line = parser.RawRow + 1)
+        for (; reader.Read(); isBroken = false)
         {
-            isBroken = false;
-            var fields = parser.Record!;
-            var isNote = line == 1
-                && parser.RawRecord.TrimStart('"').StartsWith("sep=", StringComparison.Ordinal);
+            var (line, fields) = ((int)reader.LineNumber, reader.Current.ToArray());
+            var isNote = line == 1 && fields[0].StartsWith("sep=", StringComparison.Ordinal);
             if (!isNote && Array.Exists(fields, static field => field is not ""))
             {
                 rows.Add(new(line, fields, isBroken));

@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Maintenance.Planning;
 using Testbed.Maintenance.Queries;
-using Testbed.Runner.Commands.Partitions;
 
 namespace Testbed.Tests.Runner;
 

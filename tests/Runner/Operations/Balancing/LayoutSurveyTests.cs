@@ -83,7 +83,7 @@ public sealed class LayoutSurveyTests
     private static LayoutSurvey Survey(
         SurveyedBroker[] brokers, int[] replicas, int[] isr, ReassignmentDescription? move = null) => new(
         brokers,
-        new Dictionary<TopicPartition, PartitionDescription>
+        new SortedDictionary<TopicPartition, PartitionDescription>
         {
             [Name] = new(0, ErrorCode.None, new(isr[0]), replicas, isr),
         },

@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.IO;
 using System.Threading.Tasks;
+using Testbed.Net;
 using Testbed.Testing.Common;
 
 namespace Testbed.Testing.Processes.Relays;
@@ -23,8 +24,7 @@ internal sealed class PostgresStartup(TappedLink link, TlsChoice tls)
     public static async Task<bool> IsNext(LinkEnd client)
     {
         // A client may send the length by itself. In another protocol, these bytes may be a whole request.
-        if (client.Unread is [0, 0, _, _]
-            && await Task.WhenAny(client.Arrival, Task.Delay(PieceWait)) == client.Arrival)
+        if (client.Unread is [0, 0, _, _] && await client.Arrival.EndsWithin(PieceWait))
         {
             await client.Receive();
         }

@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Net;
 using Testbed.Testing.Processes.Launchers;
 
 namespace Testbed.Testing.Processes.Runs;
@@ -49,7 +50,7 @@ internal sealed class ProcessControl(TestedProcess process, LaunchedProgram prog
             return _ending ??= Task.Run(async () =>
             {
                 program.Dispose();
-                await Task.WhenAny(_drained, Task.Delay(LastOutputMs));
+                await _drained.EndsWithin(TimeSpan.FromMilliseconds(LastOutputMs));
             });
         }
     }
