@@ -230,6 +230,11 @@ internal static class UndoneFixes
             new("engine/Node/Placement/PartitionLifecycle.cs", "partition.OnLossSuspected();", ""),
         ]),
 
+        // A leader with a hung disk keeps its partition, because the other replicas are cordoned.
+        new("hung-leader-stays-beside-cordons", ["V11"], [
+            new("engine/Node/Controller/Partitions/UnfitLeaders.cs", "problem == Cordoned", "problem == \"\""),
+        ]),
+
         // Two writers of dead letters displace each other's download for ever.
         new("dead-letter-download-displaced", ["share-end"], [
             new("engine/Node/DeadLetters/DeadLetterWriter.cs", "job.Download = source.Download;", ""),

@@ -97,9 +97,10 @@ internal sealed class PartitionDecisions(
         var isPreferred = leader == after.Replicas[0] && (step.Request is ElectLeadersRequest
             || (step.Request is null
                 && step.Term.Machine.Setting("auto.leader.rebalance.enable") != "false"));
-        var isHandOver = step.Request is BrokerHeartbeatRequest && !IsUnfit(leader)
+        var mayTakeOver = !IsUnfit(leader) || (old == step.Term.Sickness.Demoted && !IsSick(leader));
+        var isHandOver = step.Request is BrokerHeartbeatRequest && mayTakeOver
             && (IsUnfit(old) || (IsFull(old) && step.Term.Room.IsAmple(step.After, after, leader)));
-        Require(leader == old || !CanLead(old) || !IsUnfit(leader), "an unfit replica must not take over");
+        Require(leader == old || !CanLead(old) || mayTakeOver, "an unfit replica must not take over");
         Require(leader == old || !CanLead(old) || isPreferred || isHandOver, "a working leader must stay");
         Require(
             !IsElection || !IsFull(leader) || !CanLead(old) || IsFull(old),
@@ -212,6 +213,8 @@ internal sealed class PartitionDecisions(
     private static IEnumerable<int> TargetsOf(PartitionImage it) => it.Replicas.Except(it.RemovingReplicas);
 
     private bool IsUnfit(int id) => step.Term.Sickness.IsUnfit(step.After.Topic(topic)!.Id, after, id);
+
+    private bool IsSick(int id) => step.Term.Sickness.IsSick(step.After.Topic(topic)!.Id, after, id);
 
     private bool IsFull(int id) => step.Term.Room.IsFull(step.After, after, id);
 

@@ -47,9 +47,12 @@ internal sealed class ReportedSickness
 
     public void OnRegistered(int broker) => _heartbeats.Remove(broker);
 
-    public bool IsUnfit(Uuid topic, PartitionImage partition, int broker) => broker == Demoted
-        || (_heartbeats.TryGetValue(broker, out var last) && (last.RefusesLeadership
-            || last.DamagedLogs.Exists(it => it.TopicId == topic && it.PartitionIndex == partition.Index)));
+    public bool IsUnfit(Uuid topic, PartitionImage partition, int broker) =>
+        IsSick(topic, partition, broker) || _heartbeats.GetValueOrDefault(broker)?.RefusesLeadership == true;
+
+    public bool IsSick(Uuid topic, PartitionImage partition, int broker) => broker == Demoted
+        || (_heartbeats.TryGetValue(broker, out var last)
+            && last.DamagedLogs.Exists(it => it.TopicId == topic && it.PartitionIndex == partition.Index));
 
     private static bool Accuses(BrokerHeartbeatRequest report, int broker) => (sbyte)Slowness.Slow
         <= (report.BrokerId == broker

@@ -11,7 +11,7 @@ tb() { ./testbed "$@" --bootstrap-server "$servers"; }
 await() { for _ in {1..300}; do "$@" && return; sleep 0.5; done; return 1; }
 start() { ./testbed start --config "$1.properties" >>"$1.log" 2>&1 & echo $! >"$1.pid"; }
 copy() { /usr/bin/python3 "$here/exact_copier.py" "$servers" >>copier.log 2>&1 & echo $! >copier.pid; }
-numbers() { tb consume --topic "$1" --from-beginning --exit-at-end | sort -n; }
+numbers() { tb consume --topic "$1" --from-beginning --exit-at-end --isolation-level read_committed | sort -n; }
 whole() { tb consume --topic "$1" --from-beginning --exit-at-end --json; }
 has_healthy() { [[ $(tb health) == "healthy: $1 of $1"* ]]; }
 has_output() { (($(numbers out | wc -l) > $1)); }

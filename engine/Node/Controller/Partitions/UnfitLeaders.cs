@@ -6,7 +6,8 @@ namespace Testbed.Node.Controller;
 
 /// <summary>
 /// Moves leaderships away from replicas that are demoted, cordoned or damaged. Such a replica keeps a
-/// partition for which no fit one is in sync.
+/// partition for which no fit one is in sync. Only a demoted leader also gives way to a cordoned replica,
+/// because it may take no write at all.
 /// </summary>
 internal static class UnfitLeaders
 {
@@ -27,6 +28,7 @@ internal static class UnfitLeaders
         {
             if (partition.Leader == broker && isChosen(topic.Id, partition)
                 && partition.Replicas.Where(id => CanTakeOver(draft, topic.Id, partition, id, roomMin))
+                    .OrderBy(id => Problem(draft, topic.Id, partition, id) is not null)
                     .ToList() is [var next, ..])
             {
                 var rules = PartitionChanges.Rules(draft, topic, partition) with { Successor = next };
@@ -39,8 +41,8 @@ internal static class UnfitLeaders
     public static string? Problem(MetadataDraft draft, Uuid topic, PartitionImage partition, int replica) =>
         draft.Image.Broker(new NodeId(replica)) is not { } broker ? null
         : draft.Sessions.Sick.Current?.Broker == replica ? "is demoted; see testbed health"
-        : draft.Sessions.Of(broker).RefusesLeadership ? Cordoned
         : draft.Sessions.Of(broker).DamagedLogs.Contains((topic, partition.Index)) ? "has damaged records"
+        : draft.Sessions.Of(broker).RefusesLeadership ? Cordoned
         : null;
 
     /// <summary>
@@ -65,7 +67,9 @@ internal static class UnfitLeaders
     private static bool CanTakeOver(
         MetadataDraft draft, Uuid topic, PartitionImage partition, int replica, ReplicaRoom roomMin) =>
         partition.Isr.Contains(replica)
-        && Problem(draft, topic, partition, replica) is null
+        && Problem(draft, topic, partition, replica) is var problem
+        && (problem is null
+            || (problem == Cordoned && draft.Sessions.Sick.Current?.Broker == partition.Leader.Value))
         && FullLeaders.RoomOf(draft, partition, replica) >= roomMin
         && draft.Sessions.Of(draft.Image.Broker(new NodeId(replica))!).AppliedOffset != Offset.None;
 }
