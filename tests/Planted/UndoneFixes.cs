@@ -235,6 +235,19 @@ internal static class UndoneFixes
             new("engine/Node/Controller/Partitions/UnfitLeaders.cs", "problem == Cordoned", "problem == \"\""),
         ]),
 
+        // A damaged segment whose indexes cannot be rebuilt is never opened, and so never repaired.
+        new("unopenable-segment-stays-damaged", ["V12"], [
+            new("engine/Log/Reading/SegmentRepair.cs", "isGone || isUnopenable", "isGone"),
+        ]),
+
+        // A controller sets its metadata log aside after one failed read.
+        new("metadata-log-given-up-after-one-read", ["S1"], [
+            new(
+                "engine/Node/Quorum/QuorumOpening.cs",
+                "opening._isDamaged && !logDir.IsOffline",
+                "opening._isDamaged && logDir.IsOffline"),
+        ]),
+
         // Two writers of dead letters displace each other's download for ever.
         new("dead-letter-download-displaced", ["share-end"], [
             new("engine/Node/DeadLetters/DeadLetterWriter.cs", "job.Download = source.Download;", ""),

@@ -32,7 +32,7 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
 
     /// <summary>
     /// True if the run has failed although another replica has the records: its batches do not fit, or the
-    /// file is gone or does not keep them.
+    /// file is gone, cannot be opened, or does not keep them.
     /// </summary>
     public bool NeedsNewFiles { get; private set; }
 
@@ -45,7 +45,8 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
         var isGone = status == IoStatus.NotFound || segment.IsMissing
             || (segment is { SizeBytes: 0, Damage: not null } && segment.BaseOffset < segment.EndOffset);
         var isRepaired = status == IoStatus.Ok && !isGone && await RepairAll(sources);
-        NeedsNewFiles = !isRepaired && IsUnchanged && (NeedsNewFiles || isGone);
+        var isUnopenable = status != IoStatus.Ok && segment.IsBeyondRebuild;
+        NeedsNewFiles = !isRepaired && IsUnchanged && (NeedsNewFiles || isGone || isUnopenable);
         if (isRepaired)
         {
             (segment.Damage, segment.UnreadableAt, segment.IsDamageReported) = (null, null, false);

@@ -38,23 +38,35 @@ internal sealed class QuorumOpening
     public static async EngineTask<(MetadataQuorum? Quorum, string? Problem)> Open(
         IShard shard, LogDirectory logDir, QuorumSettings settings, IMetadataListener listener)
     {
-        var first = new QuorumOpening(shard, logDir, settings);
-        var (quorum, problem) = await first.Open(listener);
-        if (!first._isDamaged
+        var opening = new QuorumOpening(shard, logDir, settings);
+        var (quorum, problem) = await opening.Open(listener);
+        if (opening._isDamaged && !logDir.IsOffline)
+        {
+            // One failed read is no reason to give up the log and the vote.
+            await opening.Close();
+            opening = new QuorumOpening(shard, logDir, settings);
+            (quorum, problem) = await opening.Open(listener);
+        }
+        if (!opening._isDamaged
             || logDir.IsOffline || settings.FindsLeader is null || !await settings.FindsLeader())
         {
             return (quorum, problem);
         }
-        if (first._log is not null)
-        {
-            await first._log.Close();
-        }
-        if (!await DamagedQuorumLog.SetAside(logDir.Disk, first._sound))
+        await opening.Close();
+        if (!await DamagedQuorumLog.SetAside(logDir.Disk, opening._sound))
         {
             return (null, problem);
         }
         shard.Trace.Emit(new QuorumLogSetAside(problem!));
         return await new QuorumOpening(shard, logDir, settings).Open(listener);
+    }
+
+    private async EngineTask Close()
+    {
+        if (_log is not null)
+        {
+            await _log.Close();
+        }
     }
 
     private async EngineTask<(MetadataQuorum? Quorum, string? Problem)> Open(IMetadataListener listener)

@@ -21,7 +21,7 @@ class Platform:
         return "testbed.exe" if self.is_windows else "testbed"
 
 
-# .NET 10 needs glibc 2.27 or macOS 14.
+# .NET 11 needs glibc 2.27 or macOS 14.
 PLATFORMS = {
     platform.name: platform
     for platform in [
