@@ -86,7 +86,7 @@ internal static class UndoneFixes
         new("unregistered-broker-of-a-clone", ["K18"], [
             new(
                 "engine/Node/Controller/Brokers/BrokerRegistration.cs",
-                "image.PartitionsOn(new NodeId(request.BrokerId)).Any();",
+                "image.PartitionsOn(new NodeId(request.BrokerId)).Count > 0;",
                 "false;"),
         ]),
 
