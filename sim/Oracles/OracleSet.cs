@@ -160,6 +160,9 @@ internal sealed class OracleSet
         set => _steps.Losses = value;
     }
 
+    /// <summary>The replicas that workloads have asked for, apart from procedures.</summary>
+    internal List<(TopicPartition Partition, IReadOnlyList<int> Replicas)> RequestedMoves { get; } = [];
+
     internal QuorumSteps Quorum { get; }
 
     internal TransactionSteps Transactions { get; }

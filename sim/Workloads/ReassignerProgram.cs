@@ -75,6 +75,7 @@ internal sealed class ReassignerProgram(
 
     private async EngineTask Send(int partition, List<int>? replicas)
     {
+        client.Expected.Oracles.RequestedMoves.Add((new(topic.Name, partition), replicas ?? []));
         var reassignment = new AlterPartitionReassignmentsRequestReassignablePartition
         {
             PartitionIndex = partition,

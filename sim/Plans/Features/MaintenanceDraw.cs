@@ -82,11 +82,12 @@ internal static class MaintenanceDraw
         };
         List<int> all = [.. random.Shuffled(plan.Nodes).Select(static it => it.Id)];
         int[] broker = [random.Shuffled(plan.Nodes.Where(static it => it.IsBroker))[0].Id];
-        List<MaintenanceTask> tasks = random.Below(8) switch
+        List<MaintenanceTask> tasks = random.Below(9) switch
         {
             0 or 1 => [new(MaintenanceKind.Drain, broker), new(MaintenanceKind.Add, broker)],
             2 or 3 => [new(MaintenanceKind.ReplaceDisk, broker)],
             4 or 5 => [new(MaintenanceKind.Backup, all)],
+            6 => [new(MaintenanceKind.Restore, all)],
             _ => TasksOf(plan, random),
         };
         var kind = tasks[0].Procedure;

@@ -39,7 +39,9 @@ internal sealed class MovesKeepCounts(Cluster cluster) : IStepWatcher
     {
     }
 
-    /// <summary>The controller may still refuse a wrong plan.</summary>
+    /// <summary>
+    /// The controller may still refuse a wrong plan, and a workload may ask for the same replicas later.
+    /// </summary>
     public void OnPlanned(TopicPartition partition, IReadOnlyList<int> replicas)
     {
         cluster.World.Promises.Count(StopsKeepPromises.PromiseId);
@@ -66,12 +68,17 @@ internal sealed class MovesKeepCounts(Cluster cluster) : IStepWatcher
     private void Check(TopicPartition name, PartitionImage partition)
     {
         var target = partition.Replicas.Except(partition.RemovingReplicas).ToList();
-        if (_wrongPlans.Exists(it => it.Partition == name && it.Replicas.SequenceEqual(target)))
+        if (_wrongPlans.Exists(IsTarget)
+            && !_factors.Contains((name, target.Count))
+            && !cluster.Oracles.RequestedMoves.Exists(IsTarget))
         {
             var words = $"a procedure gives {name} the replicas {string.Join(',', target)}, "
                 + "which is another number than it had";
             cluster.World.Fail(new BrokenPromise(StopsKeepPromises.PromiseId, words), NodeId.None);
         }
         _factors.Add((name, target.Count));
+
+        bool IsTarget((TopicPartition Partition, IReadOnlyList<int> Replicas) move) =>
+            move.Partition == name && move.Replicas.SequenceEqual(target);
     }
 }
