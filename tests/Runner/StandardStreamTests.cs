@@ -17,7 +17,7 @@ namespace Testbed.Tests.Runner;
 public sealed class StandardStreamTests(OwnBroker broker) : IClassFixture<OwnBroker>
 {
     [Theory]
-    [InlineData("<&- >&- 2>&-")]
+    [InlineData(">&- 2>&-")]    // the .NET runtime does not start without standard input
     [InlineData("2</dev/null")]
     public async Task A_message_that_cannot_be_written_does_not_abort_the_program(string redirections)
     {

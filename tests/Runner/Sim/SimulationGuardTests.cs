@@ -65,17 +65,6 @@ public class SimulationGuardTests
         AssertBlocks(() => _ = new TaskCompletionSource<int>().Task.Result);
 
     [Fact]
-    public void Joining_a_thread_throws()
-    {
-        using var isDone = new ManualResetEventSlim();
-        var other = new Thread(() => isDone.Wait(Soon));
-        other.Start();
-        AssertBlocks(() => other.Join(Soon));
-        isDone.Set();
-        other.Join();
-    }
-
-    [Fact]
     public void Code_of_the_run_on_the_thread_pool_is_reported() =>
         Assert.Contains("ran on another thread", Escape(isAlone: false, () => Spin(Task.Run(() => 1))));
 

@@ -126,6 +126,7 @@ public sealed class S3ProtocolTests
     [Fact]
     public async Task Credentials_come_from_a_role_or_the_environment_as_soon_as_these_have_some()
     {
+        const long RefusalCachedMs = 5_500;    // the SDK repeats a refusal of STS for up to five seconds
         using var folder = new TemporaryFolder();
         using var server = new ScriptedHttp(ScriptedHttp.Response("204 No Content", ""));
         var answer = ScriptedHttp.Response(
@@ -140,7 +141,7 @@ public sealed class S3ProtocolTests
         ];
         try
         {
-            await Run(AccessOf(settings), async (_, store) =>
+            await Run(AccessOf(settings), async (shard, store) =>
             {
                 Assert.StartsWith("no usable credentials for S3", (await store.Delete("key")).Problem);
                 Array.ForEach(variables[..3], Set);
@@ -148,6 +149,7 @@ public sealed class S3ProtocolTests
                 File.WriteAllText(folder.PathOf("token"), "token");
                 Assert.Matches("STS .* AccessDenied.* trust policy", (await store.Delete("key")).Problem);
                 answer = ScriptedHttp.Response("200 OK", Role);
+                await shard.Delay(RefusalCachedMs);
                 Assert.Equal(StoreResult.Ok, await store.Delete("key"));
                 Array.ForEach(variables[3..], Set);
                 Assert.Equal(StoreResult.Ok, await store.Delete("key"));

@@ -135,7 +135,8 @@ public sealed class S3VariantTests
             Assert.True((await store.Delete("a")).IsOk);
         });
 
-        Assert.StartsWith("DELETE /bucket/prefix/a ", server.Requests.Last());
+        Assert.StartsWith("DELETE /bucket/prefix/a?", server.Requests.Last());
+        Assert.DoesNotContain("versionId", server.Requests.Last());
         Assert.DoesNotContain(server.Requests, static it => it.Contains("versionId=2"));
     }
 

@@ -9,8 +9,8 @@ namespace Testbed.Runner.Commands.Sim;
 /// <summary>
 /// The synchronization context of a simulated run. The runtime calls it before the thread blocks on a
 /// contended lock, an event, a semaphore or Task.Result, and the context throws. It also counts posted
-/// continuations, which show that simulated code awaited a .NET Task. It cannot detect Thread.Sleep, spinning
-/// or synchronous file access; architecture tests forbid those in the engine.
+/// continuations, which show that simulated code awaited a .NET Task. It cannot detect Thread.Sleep,
+/// Thread.Join, spinning or synchronous file access; architecture tests forbid those in the engine.
 /// </summary>
 internal sealed class NoWaitContext : SynchronizationContext
 {
