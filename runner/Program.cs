@@ -27,7 +27,7 @@ internal static class Program
         args = script is null ? args : KafkaNames.Expand(script, args);
         args = TestClusterFlags.WithThoseOfFixture(args);
         BundledAssemblies.LoadSoon(isNode: args is ["start" or TestClusterCommand.Name, ..]);
-        if (args is ["start" or "format" or "cluster" or "relocate" or "restore" or "store", ..])
+        if (args is ["start" or "format" or "cluster" or "relocate" or "restore" or "store" or "backup", ..])
         {
             PrivateFiles.CloseNewFiles();
         }

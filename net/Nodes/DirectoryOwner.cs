@@ -12,12 +12,16 @@ internal static class DirectoryOwner
     /// Returns the node id from meta.properties, or null if the directory is new or unreadable. Starting the
     /// node reports the error for an unreadable directory.
     /// </summary>
-    public static NodeId? Of(string directory)
+    public static NodeId? Of(string directory) => Read(directory)?.NodeId;
+
+    public static string? ClusterOf(string directory) => Read(directory)?.ClusterId;
+
+    private static MetaProperties? Read(string directory)
     {
         var path = Path.Combine(directory, MetaProperties.FileName);
         try
         {
-            return File.Exists(path) ? MetaProperties.TryParse(File.ReadAllText(path), out _)?.NodeId : null;
+            return File.Exists(path) ? MetaProperties.TryParse(File.ReadAllText(path), out _) : null;
         }
         catch (Exception error) when (DiskFailures.IsFailure(error))
         {

@@ -12,7 +12,7 @@ namespace Testbed.Maintenance.Backups;
 /// It is stored as text. Each partition is followed by its pieces, and the last line has the checksum:
 /// <code>
 ///   testbed-backup 1 CLUSTER TIME METADATA-SIZE METADATA-CRC
-///   partition TOPIC-ID NUMBER TOPIC START END LEADER-EPOCH LAST-EPOCH FRESH-TIME
+///   partition TOPIC-ID NUMBER TOPIC START END LAST-BATCH-CRC
 ///   piece BASE END SIZE CRC
 ///   crc CRC
 /// </code>
@@ -63,9 +63,7 @@ internal sealed record BackupManifest(
                 {
                     Start = Number(line[4]),
                     End = Number(line[5]),
-                    LeaderEpoch = (int)Number(line[6]),
-                    LastEpoch = (int)Number(line[7]),
-                    FreshMs = Number(line[8]),
+                    LastCrc = (uint)Number(line[6]),
                 });
             }
         }
@@ -81,7 +79,7 @@ internal sealed record BackupManifest(
         foreach (var it in Partitions)
         {
             text.Append(culture, $"partition {it.TopicId} {it.Name.Partition} {it.Name.Topic} {it.Start} ");
-            text.Append(culture, $"{it.End} {it.LeaderEpoch} {it.LastEpoch} {it.FreshMs}\n");
+            text.Append(culture, $"{it.End} {it.LastCrc}\n");
             foreach (var piece in it.Pieces)
             {
                 text.Append(culture, $"piece {piece.Base} {piece.End} {piece.SizeBytes} {piece.Crc}\n");

@@ -11,14 +11,24 @@ namespace Testbed.Maintenance.Backups;
 /// <remarks>A backup exists once its manifest does, which is written last.</remarks>
 internal sealed class BackupStore(IShard shard, IObjectStore store)
 {
+    public const string Empty = "it has no backup. Name the store that `testbed backup create --to` has got";
+
     private const string Manifests = "backups/";
     private const string Unfinished = "unfinished/";
     private const string Suffix = ".manifest";
 
     private readonly StoreRetries _retries = new(shard, static () => true);
 
-    /// <summary>Returns the ids of the backups, the oldest first.</summary>
-    public async EngineTask<List<string>> Ids() => [.. (await Entries(Manifests)).Select(IdOf)];
+    /// <summary>Returns each backup, the oldest first. A damaged one has no manifest.</summary>
+    public async EngineTask<List<(string Id, BackupManifest? Manifest)>> All()
+    {
+        var all = new List<(string, BackupManifest?)>();
+        foreach (var entry in await Entries(Manifests))
+        {
+            all.Add((IdOf(entry), await TryManifest(entry)));
+        }
+        return all;
+    }
 
     /// <param name="id">Null for the newest backup.</param>
     public async EngineTask<BackupManifest> Manifest(string? id)
@@ -27,7 +37,7 @@ internal sealed class BackupStore(IShard shard, IObjectStore store)
         return entries is [.., var last]
             ? await TryManifest(last)
                 ?? throw Failure($"{last.Key} is damaged, or of a later release. Choose another backup")
-            : throw Failure($"it has no backup{(id is null ? "" : $" {id}")}. See testbed backup list");
+            : throw Failure(id is null ? Empty : $"it has no backup {id}. See testbed backup list");
     }
 
     /// <summary>Returns the list from which a new backup goes on; null if there is none.</summary>

@@ -60,7 +60,6 @@ internal sealed class LiveBackup(ClusterQueries queries, BackupStore store)
             }
             if (Obstacle is null)
             {
-                manifest.Partitions.ToList().ForEach(it => it.FreshMs = manifest.TimeMs);
                 await store.Put(metadata.Key, cut.Metadata);
                 await store.Complete(manifest);
                 return manifest;

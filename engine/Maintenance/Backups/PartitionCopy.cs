@@ -1,4 +1,5 @@
 using System;
+using System.Buffers.Binary;
 using System.Collections.Generic;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -6,14 +7,22 @@ using Testbed.Log;
 using Testbed.Maintenance.Queries;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
+using Testbed.Wire.Records;
 
 namespace Testbed.Maintenance.Backups;
 
 /// <summary>Brings the saved records of one partition up to a cut.</summary>
 /// <remarks>
+/// <para>
 /// It fetches as a consumer of uncommitted records does, so it gets each batch as it is stored, also markers,
 /// aborted records and those of the object store. The saved pieces stay unless the log no longer begins with
-/// them, or compaction may have removed a tombstone that they lack.
+/// them, or compaction may have removed a tombstone or a marker that they lack.
+/// </para>
+/// <para>
+/// Within a run, leader epochs and delete.retention.ms tell this. Between runs, the cluster may have been
+/// restored, which repeats epochs, and its settings may have been changed and changed back. So the pieces of
+/// an earlier run stay only if the log has their last batch, and a record at each offset after it.
+/// </para>
 /// </remarks>
 internal sealed class PartitionCopy(
     ClusterQueries queries, BackupStore store, SavedPartition saved, CutPartition cut)
@@ -25,26 +34,29 @@ internal sealed class PartitionCopy(
     private const short VersionWithTopicIds = 13;
 
     private readonly List<ReadOnlyMemory<byte>> _batches = [];    // of the next piece
+    private long _cutMs;
     private long _next;
     private int _heldBytes;
 
     /// <summary>Waits for the throttle, and counts the bytes of a fetch.</summary>
     public required Func<int, EngineTask> Pace { get; init; }
 
+    /// <summary>True until the log has shown the last batch that an earlier run has saved.</summary>
+    private bool IsUnconfirmed => saved.LeaderEpoch < 0;
+
     /// <summary>Drops the pieces that cannot stay. Call this before <see cref="Run"/>.</summary>
     public void Prepare(long cutMs)
     {
         var ends = cut.Ends;
+        _cutMs = cutMs;
+        saved.Pieces.RemoveAll(it => it.End <= ends.StartOffset);
         var isOutdated = ends.DeleteRetentionMs >= 0
             && (cutMs - saved.FreshMs >= ends.DeleteRetentionMs / 2
                 || saved.SizeBytes > (2 * ends.SizeBytes) + PieceBytes);
-        if (isOutdated || saved.End > ends.EndOffset || saved.End <= ends.StartOffset
-            || saved.Start > ends.StartOffset)
+        if (isOutdated || saved.Pieces is [] || saved.End > ends.EndOffset || saved.Start > ends.StartOffset)
         {
             Reset();
-            saved.FreshMs = cutMs;
         }
-        saved.Pieces.RemoveAll(it => it.End <= ends.StartOffset);
         saved.Start = ends.StartOffset;
     }
 
@@ -52,7 +64,7 @@ internal sealed class PartitionCopy(
     public async EngineTask<string?> Run()
     {
         var (progressAt, ends) = (queries.Shard.Now, cut.Ends);
-        _next = saved.End;
+        _next = IsUnconfirmed ? saved.End - 1 : saved.End;
         while (_next < ends.EndOffset || saved.LeaderEpoch != ends.LeaderEpoch)
         {
             var (from, fetched) = (_next, await Fetch());
@@ -66,13 +78,14 @@ internal sealed class PartitionCopy(
                 Reset();
                 continue;
             }
-            saved.LeaderEpoch = ends.LeaderEpoch;
-            if (!await TryAdd(part.Records.Memory))
+            var records = IsUnconfirmed ? Confirm(part.Records.Memory) : part.Records.Memory;
+            saved.LeaderEpoch = IsUnconfirmed ? -1 : ends.LeaderEpoch;
+            if (!await TryAdd(records))
             {
                 return $"{cut.Name} has a damaged batch at offset {_next}; see testbed scrub";
             }
-            await Pace(part.Records.SizeBytes);
-            progressAt = _next > from ? queries.Shard.Now : progressAt;
+            await Pace(records.Length);
+            progressAt = _next != from ? queries.Shard.Now : progressAt;
             if (queries.Shard.Now.MsSince(progressAt) > TimeoutMs)
             {
                 return $"the leader of {cut.Name} sends no records at offset {_next}";
@@ -86,9 +99,35 @@ internal sealed class PartitionCopy(
     private void Reset()
     {
         saved.Pieces.Clear();
+        _batches.Clear();
+        (_heldBytes, saved.FreshMs) = (0, _cutMs);
         (saved.End, _next) = (cut.Ends.StartOffset, cut.Ends.StartOffset);
         (saved.LeaderEpoch, saved.LastEpoch) = (cut.Ends.LeaderEpoch, -1);
     }
+
+    /// <summary>Returns what follows the last saved batch, or nothing if the log has another batch.</summary>
+    private ReadOnlyMemory<byte> Confirm(ReadOnlyMemory<byte> records)
+    {
+        if (records.Length < StoredBatch.HeaderBytes)
+        {
+            return default;
+        }
+        var batch = StoredBatch.Read(records.Span);
+        if (batch.EndOffset.Value != saved.End || batch.Crc != saved.LastCrc
+            || BatchCheck.SizeOf(records.Span) is not > 0 || batch.SizeBytes > records.Length)
+        {
+            Reset();
+            return default;
+        }
+        (_next, saved.LeaderEpoch, saved.LastEpoch) = (saved.End, cut.Ends.LeaderEpoch, batch.Epoch.Value);
+        return records[batch.SizeBytes..];
+    }
+
+    /// <summary>True if compaction has removed nothing up to the end of this batch, or of the cut.</summary>
+    private bool FollowsWithoutGap(StoredBatch batch, ReadOnlySpan<byte> bytes) =>
+        _next >= cut.Ends.EndOffset
+        || (batch.BaseOffset.Value == _next && batch.EndOffset.Value
+            == _next + BinaryPrimitives.ReadInt32BigEndian(bytes[BatchLayout.RecordsCount..]));
 
     /// <summary>After an election, the leader first checks that its log has the last saved batch.</summary>
     private async EngineTask<AdminResult<FetchResponsePartitionData>> Fetch()
@@ -130,6 +169,11 @@ internal sealed class PartitionCopy(
             {
                 return false;
             }
+            if (saved.FreshMs is null && !FollowsWithoutGap(batch, bytes.Span))
+            {
+                Reset();
+                break;
+            }
             if (batch.BaseOffset.Value >= cut.Ends.EndOffset)
             {
                 _next = cut.Ends.EndOffset;
@@ -170,6 +214,6 @@ internal sealed class PartitionCopy(
         _heldBytes = 0;
         await store.Put(saved.ObjectOf(piece).Key, content);
         saved.Pieces.Add(piece);
-        (saved.End, saved.LastEpoch) = (piece.End, last.Epoch.Value);
+        (saved.End, saved.LastEpoch, saved.LastCrc) = (piece.End, last.Epoch.Value, last.Crc);
     }
 }

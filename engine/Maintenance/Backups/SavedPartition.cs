@@ -17,14 +17,20 @@ internal sealed class SavedPartition(Uuid topicId, TopicPartition name)
     /// <summary>The offset below which all is copied.</summary>
     public long End { get; set; }
 
-    /// <summary>The epoch of the leader whose log is known to begin with the pieces.</summary>
+    /// <summary>The epoch of the leader whose log is known to begin with the pieces, or -1.</summary>
     public int LeaderEpoch { get; set; } = -1;
 
     /// <summary>The leader epoch of the last batch; -1 if there is none.</summary>
     public int LastEpoch { get; set; } = -1;
 
-    /// <summary>Each tombstone that the pieces lack was still kept at this time.</summary>
-    public long FreshMs { get; set; }
+    /// <summary>The checksum of the last batch.</summary>
+    public uint LastCrc { get; set; }
+
+    /// <summary>
+    /// Each tombstone that the pieces lack was still kept at this time. Null if an earlier run has copied the
+    /// first piece, because the topic's settings since then are unknown.
+    /// </summary>
+    public long? FreshMs { get; set; }
 
     public List<SavedPiece> Pieces { get; } = [];
 

@@ -49,7 +49,7 @@ internal sealed class BackupCommand(Output output, BackupStoreFlags store)
 
     private static string Describe(BackupManifest it) =>
         $"{it.Partitions.DistinctBy(static one => one.TopicId).Count()} topics, {it.Partitions.Count} "
-        + $"partitions, {SizeOf(it) / 1e6:F1} MB";
+        + $"partitions, {SizeOf(it) / 1e6:0.0##} MB";
 
     private static long SizeOf(BackupManifest it) => it.Objects.Sum(static one => (long)one.SizeBytes);
 
@@ -119,7 +119,7 @@ internal sealed class BackupCommand(Output output, BackupStoreFlags store)
         else
         {
             output.WriteLine(
-                $"made backup {made.Id}: {Describe(made)}; copied {backup.CopiedBytes / 1e6:F1} MB");
+                $"made backup {made.Id}: {Describe(made)}; copied {backup.CopiedBytes / 1e6:0.0##} MB");
             deleted.ForEach(id => output.WriteLine($"deleted backup {id}"));
         }
         output.Flush();
@@ -132,16 +132,25 @@ internal sealed class BackupCommand(Output output, BackupStoreFlags store)
         {
             throw new CommandException($"the parent of the folder {path} does not exist. Create or mount it");
         }
-        PrivateFiles.CreateFolder(path);
+        try
+        {
+            PrivateFiles.CreateFolder(path);
+        }
+        catch (Exception error) when (DiskFailures.IsFailure(error))
+        {
+            throw new CommandException($"the folder {path} cannot be created: {error.Message}");
+        }
     }
 
-    private async Task List(ParseResult parsed, CancellationToken cancel)
+    private async Task<int> List(ParseResult parsed, CancellationToken cancel)
     {
         await using var session = new StoreSession(store.Access(parsed));
-        var found = new List<BackupManifest>();
-        foreach (var id in await session.Run(static (shard, it) => new BackupStore(shard, it).Ids(), cancel))
+        var all = await session.Run(static (shard, it) => new BackupStore(shard, it).All(), cancel);
+        var found = all.Select(static it => it.Manifest).OfType<BackupManifest>().ToList();
+        parsed.Warn(all is [] ? $"{parsed.GetValue(store.Url)}: {BackupStore.Empty}" : null);
+        foreach (var (id, _) in all.Where(static it => it.Manifest is null))
         {
-            found.Add(await session.Run((shard, it) => new BackupStore(shard, it).Manifest(id), cancel));
+            parsed.Warn($"backup {id} is damaged, or of a later release");
         }
         if (parsed.GetValue(_json))
         {
@@ -153,6 +162,7 @@ internal sealed class BackupCommand(Output output, BackupStoreFlags store)
             found.ForEach(it => output.WriteLine($"{it.Id}  cluster {it.ClusterId}, {Describe(it)}"));
         }
         output.Flush();
+        return found.Count == all.Count ? ExitCode.Ok : ExitCode.Failed;
     }
 
     private async Task<int> Verify(ParseResult parsed, CancellationToken cancel)

@@ -34,7 +34,11 @@ internal sealed class BackupStoreFlags(string name, string description)
     public StoreAccess Access(ParseResult parsed)
     {
         var text = parsed.GetValue(Url);
-        if (string.IsNullOrWhiteSpace(text))
+
+        // Without its value, the flag takes the next flag for it.
+        if (string.IsNullOrWhiteSpace(text) || text.StartsWith("--", StringComparison.Ordinal)
+            || (text.Contains("://") && !text.StartsWith("s3://", StringComparison.OrdinalIgnoreCase)
+                && !text.StartsWith("file:///", StringComparison.OrdinalIgnoreCase)))
         {
             throw new CommandException($"{name}: name a folder, or s3://bucket/prefix", ExitCode.Usage);
         }

@@ -47,6 +47,9 @@ internal sealed class NodeRestore(
     public static bool IsUnfinished(NodeSettings settings) => DirectoryPreflight.DirectoriesOf(settings)
         .Any(static it => File.Exists(Path.Combine(it, NodeFormat.RestoringName)));
 
+    public string? ForeignDirectory(NodeSettings settings) => DirectoryPreflight.DirectoriesOf(settings)
+        .FirstOrDefault(it => DirectoryOwner.ClusterOf(it) is { } id && id != cluster.Id);
+
     /// <summary>Formats the directories, and writes the replicas. Returns an error message or null.</summary>
     public async Task<string?> Run(NodeSettings settings, NodeFormatOptions options, Output output)
     {

@@ -129,11 +129,12 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
         options = isJoining
             ? options with { MayHaveLostRecords = true, IsStandalone = false, InitialVoters = [] }
             : options;
+        var isResumed = NodeRestore.IsUnfinished(settings);
         if (await Write(settings, options, isNew: existing.Count == 0 && !isJoining) is { } problem)
         {
             return Refuse(problem);
         }
-        Tell(settings, existing);
+        Tell(settings, isResumed && _restore is not null ? [] : existing);
         if (isJoining)
         {
             output.WriteLine("the cluster exists already, so this node will catch up before it votes");
@@ -146,6 +147,11 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
     /// </summary>
     private Task<string?> Write(NodeSettings settings, NodeFormatOptions options, bool isNew)
     {
+        if (_restore?.ForeignDirectory(settings) is { } foreign)
+        {
+            return Task.FromResult<string?>(
+                $"{foreign} belongs to another cluster, or to the restore of another backup. Empty it first");
+        }
         if (_restore is null || !(isNew || NodeRestore.IsUnfinished(settings)))
         {
             return NodeFormatting.Run(settings, options);

@@ -42,6 +42,11 @@ public sealed class ProcedureTests
             ["two backups", "another moment is refused", "all is kept", "each input once", "damage is found"],
             await RunScript("backup.sh", []));
 
+    [Fact]
+    public async Task A_later_backup_keeps_no_record_that_the_cluster_no_longer_has() => Assert.Equal(
+        ["a purged key stays deleted", "a cluster that went back is copied again"],
+        await RunScript("later-backups.sh", []));
+
     private static Task<IEnumerable<string>> Run(params string[] arguments) =>
         RunScript("procedures.sh", arguments);
 

@@ -158,7 +158,7 @@ check remove-node
 rm -r data1
 tb configs --alter --broker 2 --add-config leader.replication.throttled.rate=7
 add_node 1 "$(controller 1)"
-[[ $(tb configs --describe --broker 2 | grep -Eo 'throttled.rate=[0-9]+' | sort -u) == throttled.rate=7 ]]
+[[ $(tb configs --describe --broker 2 | awk '/throttled/ { print $1 }') == leader.replication.throttled.rate=7 ]]
 add_node 1    # has nothing to move
 ls -d data1/t-*
 [[ $(tb maintain may-stop 1) == 'node 1 may stop'* ]]
