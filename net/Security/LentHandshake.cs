@@ -26,7 +26,8 @@ internal sealed class LentHandshake(ShardHost main, SslStream stream, TlsTranspo
         void Compute()
         {
             transport.Attach(network.Buffers);
-            CertificateAlerts.During(stream, peer, transport.Resume);
+            CertificateAlerts.Prepare(stream, peer);
+            transport.Resume();
             transport.Detach();
             network.SendTo(main, Return);
         }

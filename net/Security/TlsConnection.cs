@@ -221,7 +221,8 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
     {
         if (!_isClosed && !IsEstablished)
         {
-            CertificateAlerts.During(_stream, _peer, _transport.Resume);
+            CertificateAlerts.Prepare(_stream, _peer);
+            _transport.Resume();
         }
         FinishStep();
     }
@@ -252,9 +253,9 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
         {
             return;
         }
-        // SslStream sends no alert if its callback rejects the certificate. Without an alert, Kafka's clients
-        // would take the close for a network failure and retry until their timeout. With TLS 1.3 they expect
-        // an encrypted alert and report a bad record, which also ends their attempt.
+        // SslStream does not send an alert on all systems. Without one, Kafka's clients would take the close
+        // for a network failure and retry until their timeout. With TLS 1.3 they expect an encrypted alert
+        // and report a bad record, which also ends their attempt.
         var lacksAlert = _peer is { Problem: not null, IsAlerted: false };
         _transport.Send(lacksAlert ? BadCertificate : CollectionsMarshal.AsSpan(output));
         // A step that has read bytes and written none waits for the rest of a message.

@@ -1,5 +1,4 @@
 using System;
-using System.Security.Cryptography.X509Certificates;
 
 namespace Testbed.Net;
 
@@ -12,12 +11,6 @@ internal sealed class TlsPeer
     public bool MayBeAnonymous { get; init; }
 
     public bool NeedsCertificate { get; set; }
-
-    /// <summary>
-    /// Takes the certificates that a client has sent, for <see cref="CertificateAlerts"/>. Returns null to
-    /// accept them, and otherwise the flaws of their chain.
-    /// </summary>
-    public Func<X509Certificate2Collection, X509ChainStatusFlags?>? EarlyCheck { get; set; }
 
     /// <summary>True if the handshake's output has an alert about <see cref="Problem"/>.</summary>
     public bool IsAlerted { get; set; }

@@ -16,7 +16,7 @@ namespace Testbed.Net;
 /// </summary>
 internal sealed class TlsSettings
 {
-    public const X509ChainStatusFlags WithoutRoot =
+    private const X509ChainStatusFlags WithoutRoot =
         X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
 
     private const string ServerUsage = "1.3.6.1.5.5.7.3.1";
@@ -111,11 +111,6 @@ internal sealed class TlsSettings
     public SslServerAuthenticationOptions ForServer(TlsPeer peer)
     {
         peer.NeedsCertificate = NeedsCertificate && !peer.MayBeAnonymous;
-        peer.EarlyCheck = _clientAuth == "none" ? null : sent =>
-        {
-            using var chain = ChainOf(sent[0], sent, ClientUsage);
-            return (peer.Problem = CheckClient(sent[0], chain, peer)) is null ? null : FlawsOf(chain);
-        };
         return new()
         {
             ServerCertificateContext = Identity,
@@ -127,7 +122,11 @@ internal sealed class TlsSettings
             ClientCertificateRequired = _clientAuth != "none",
             CertificateChainPolicy = ChainPolicy(),
             RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
-                (peer.Problem = CheckClient(certificate as X509Certificate2, chain, peer)) is null,
+            {
+                peer.Problem = CheckClient(certificate as X509Certificate2, chain, peer);
+                peer.IsAlerted = OperatingSystem.IsLinux() && certificate is not null;
+                return peer.Problem is null;
+            },
         };
     }
 

@@ -19,6 +19,12 @@ namespace Testbed.Server.Monitoring;
 /// <param name="time">The clock for timestamps; null for the system clock.</param>
 internal sealed class NodeLog(TextWriter output, TimeProvider? time = null) : ILoggerFactory
 {
+    /// <summary>
+    /// If any level of this category is enabled, ASP.NET Core traces each request, and drops one whose host
+    /// it cannot decode.
+    /// </summary>
+    private const string RequestCategory = "Microsoft.AspNetCore.Hosting.Diagnostics";
+
     private readonly ConcurrentDictionary<string, Logger> _loggers = new(StringComparer.Ordinal);
     private volatile LogLevel _root = LogLevel.Information;
 
@@ -35,7 +41,7 @@ internal sealed class NodeLog(TextWriter output, TimeProvider? time = null) : IL
     /// </summary>
     public ILogger CreateLogger(string categoryName) =>
         categoryName.StartsWith("Microsoft.", StringComparison.Ordinal)
-            ? new Quieter(Find("http"))
+            ? new Quieter(Find("http"), categoryName == RequestCategory ? LogLevel.Debug : LogLevel.Critical)
             : Find(categoryName);
 
     /// <summary>Sets a level by Kafka's name for it. Null makes the logger follow the root logger.</summary>
@@ -125,7 +131,7 @@ internal sealed class NodeLog(TextWriter output, TimeProvider? time = null) : IL
         }
     }
 
-    private sealed class Quieter(ILogger inner) : ILogger
+    private sealed class Quieter(ILogger inner, LogLevel levelMax) : ILogger
     {
         public bool IsEnabled(LogLevel logLevel) => inner.IsEnabled(Lower(logLevel));
 
@@ -144,8 +150,12 @@ internal sealed class NodeLog(TextWriter output, TimeProvider? time = null) : IL
         }
 
         // Their warnings are about single connections, so any peer could fill the log with them.
-        private static LogLevel Lower(LogLevel level) =>
-            level >= LogLevel.Error ? level : level >= LogLevel.Information ? LogLevel.Debug : LogLevel.Trace;
+        private LogLevel Lower(LogLevel level) => level switch
+        {
+            >= LogLevel.Error => level < levelMax ? level : levelMax,
+            >= LogLevel.Information => LogLevel.Debug,
+            _ => LogLevel.Trace,
+        };
     }
 
     private sealed class Logger(NodeLog log, string name) : ILogger

@@ -26,7 +26,7 @@ public sealed class LoginTests(SecureFixture fixture, ITestOutputHelper output)
     private const int LimitMs = 25_000;
 
     private const string OfOpenSsl =
-        "alert (unknown ca|bad certificate|certificate (expired|required))|verify failed"
+        "alert (handshake failure|bad certificate|certificate required)|verify failed"
         + "|certificate has expired|local issuer";
 
     private static readonly Errors OfLibrdkafka =

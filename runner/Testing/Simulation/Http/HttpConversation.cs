@@ -18,6 +18,7 @@ internal static class HttpConversation
         (DecompressionMethods.GZip, "gzip", body => new GZipStream(body, CompressionMode.Decompress)),
         (DecompressionMethods.Deflate, "deflate", body => new ZLibStream(body, CompressionMode.Decompress)),
         (DecompressionMethods.Brotli, "br", body => new BrotliStream(body, CompressionMode.Decompress)),
+        (DecompressionMethods.Zstandard, "zstd", it => new ZstandardStream(it, CompressionMode.Decompress)),
     ];
 
     public static async Task<HttpResponseMessage> Send(
