@@ -1,8 +1,8 @@
 using System;
+using System.IO;
 using System.Linq;
 using System.Text.Json;
 using Confluent.Kafka;
-using Dispatch;
 using Testbed.Testing.Simulation;
 using Xunit;
 
@@ -15,7 +15,9 @@ internal static class DispatchExample
     {
         var database = cluster.UsePostgres("db:5432/dispatch");
         cluster.CreateTopic("pickups");
-        cluster.RunProgram<Pickup>("dispatch");
+        var tests = new DirectoryInfo(AppContext.BaseDirectory);
+        var path = Path.Combine(tests.Parent!.Parent!.FullName, "Dispatch", tests.Name, "Dispatch.dll");
+        cluster.RunProgram("dispatch", new ProgramOptions(path));
 
         var parcels = ids.Select(id => new ParcelPacked(id, Kilograms: 40)).ToList();
         cluster.Produce("parcels", parcels);
@@ -26,4 +28,8 @@ internal static class DispatchExample
         cluster.AssertAtLeastOnce(parcels, pickups, parcel => new Pickup(parcel.Id, "truck"));
         Assert.Empty(database.Query("select id from wolverine.wolverine_dead_letters"));
     }
+
+    private sealed record ParcelPacked(int Id, int Kilograms);
+
+    private sealed record Pickup(int ParcelId, string Vehicle);
 }
