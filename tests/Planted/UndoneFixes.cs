@@ -232,7 +232,10 @@ internal static class UndoneFixes
 
         // A leader with a hung disk keeps its partition, because the other replicas are cordoned.
         new("hung-leader-stays-beside-cordons", ["V11"], [
-            new("engine/Node/Controller/Partitions/UnfitLeaders.cs", "problem == Cordoned", "problem == \"\""),
+            new(
+                "engine/Node/Controller/Partitions/UnfitLeaders.cs",
+                "problem == Cordoned",
+                "problem == \"\""),
         ]),
 
         // A damaged segment whose indexes cannot be rebuilt is never opened, and so never repaired.
