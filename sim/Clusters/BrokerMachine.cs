@@ -63,9 +63,12 @@ internal sealed class BrokerMachine : IWork, IFaultMachine
     public int DiskTroubles { get; set; }
 
     /// <summary>Whether the node turns clients away, because a fault has stalled its disk.</summary>
+    /// <remarks>A pause delays the completions of its disks too.</remarks>
     internal bool IsDeposed => Running is { IsDeposed: true }
         && (Node.Disks.Any(it => it.StalledUntil != default
                 || _cluster.World.Now < it.HeldUntil?.PlusMs(DelayMeter.StallMs))
+            || (Node.PausedUntil != default
+                && _cluster.World.Now < Node.PausedUntil.PlusMs(DelayMeter.StallMs))
             || _cluster.Plan.Faults.Any(it => it is SlowDisk && it.Nodes.Contains(Node.Id.Value)));
 
     /// <summary>Whether a disk is crowded, or the node has not noticed yet that it has room again.</summary>

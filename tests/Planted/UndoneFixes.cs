@@ -251,6 +251,14 @@ internal static class UndoneFixes
                 "opening._isDamaged && logDir.IsOffline"),
         ]),
 
+        // A failed start passes for that of a running node, because the quorum still lists the stopped one.
+        new("failed-start-taken-for-done", ["V10"], [
+            new(
+                "engine/Maintenance/Procedures/NodeCommands.cs",
+                "isListed is null || !await isListed()",
+                "isListed is null"),
+        ]),
+
         // Two writers of dead letters displace each other's download for ever.
         new("dead-letter-download-displaced", ["share-end"], [
             new("engine/Node/DeadLetters/DeadLetterWriter.cs", "job.Download = source.Download;", ""),

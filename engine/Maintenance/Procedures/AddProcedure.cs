@@ -58,7 +58,7 @@ internal sealed class AddProcedure(ProcedureRun run, HealthWaits health, Procedu
         if (!await IsRunning(node, now))
         {
             // The quorum lists a stopped observer for a few seconds, so its command must run anyway.
-            await run.Commands.Start(node, mayFail: now.Observer(node) is not null);
+            await run.Commands.Start(node, now.Observer(node) is null ? null : IsObserver);
         }
         if (Listener is null && (now.IsBroker(node) || now.Voter(node) is null))
         {
@@ -73,6 +73,8 @@ internal sealed class AddProcedure(ProcedureRun run, HealthWaits health, Procedu
             await steps.AddVoter(node, Listener);
         }
         return true;
+
+        async EngineTask<bool> IsObserver() => (await health.Look()).Observer(node) is not null;
     }
 
     private async EngineTask<bool> IsRunning(int node, HealthCheck now) =>

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
@@ -51,21 +52,27 @@ internal sealed class NodeCommands(ProcedureRun run, INodeControl nodes)
         }
     }
 
-    public async EngineTask Start(int node, bool mayFail = false)
+    /// <param name="node">The node.</param>
+    /// <param name="isListed">
+    /// Given if the node may run already, which the command may call an error. It asks the quorum.
+    /// </param>
+    public async EngineTask Start(int node, Func<EngineTask<bool>>? isListed = null)
     {
         _owed.Remove(node);
         if (await Attempt(NodeAction.Start, node) is not { } failure)
         {
             _stopped.Remove(node);
+            return;
         }
-        else if (mayFail)
+        if (isListed is not null)
         {
-            run.Note($"{failure}. An interrupted run has probably done that already");
+            await run.Queries.Shard.Delay(SettleMs);
         }
-        else
+        if (isListed is null || !await isListed())
         {
             throw new MaintenanceException(StopCause.CommandFailed, failure);
         }
+        run.Note($"{failure}. An interrupted run has probably done that already");
     }
 
     /// <summary>Tries each node, also after a failure, and then throws the first.</summary>

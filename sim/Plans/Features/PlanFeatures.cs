@@ -168,7 +168,7 @@ internal static class PlanFeatures
         {
             BrokersMin = MaintenanceDraw.BrokersMin,
             SparesSingleNodes = true,
-            Marks = [new("copies-rotten", 1_000)],
+            Marks = [new("copies-rotten", 3_000)],
         },
         new("maintenance", OneIn: 5, MaintenanceDraw.AddTo)
         {
