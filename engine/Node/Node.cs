@@ -62,7 +62,7 @@ internal sealed class Node
     internal bool IsDeposed => _context.Self.Silence.IsDeposed;
 
     /// <summary>Whether a backup keeps compactions from beginning.</summary>
-    internal bool IsCompactionPaused => _context.Shard.Now < _context.Self.CompactsFrom;
+    internal bool IsCompactionPaused => _context.Self.IsCompactionPaused;
 
     internal bool IsStopping => _isStopping;
 

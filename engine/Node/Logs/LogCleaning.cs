@@ -26,7 +26,7 @@ internal sealed class LogCleaning(NodeContext node)
 
     private bool IsOn => !_isStopped && node.Values.InForce.Get(Setting.Log.CleanerThreads) > 0;
 
-    private bool IsPaused => node.Shard.Now < node.Self.CompactsFrom;
+    private bool IsPaused => node.Self.IsCompactionPaused;
 
     /// <summary>Asks the running compaction to stop and prevents new ones.</summary>
     public void Stop()

@@ -42,6 +42,8 @@ internal sealed class ReplicaIdentity(
     /// <summary>No compaction begins before this time, because a backup copies up to its cut.</summary>
     internal Instant CompactsFrom { get; set; }
 
+    internal bool IsCompactionPaused => Now < CompactsFrom;
+
     /// <summary>The follower that stays out of each ISR which can do without it.</summary>
     internal int? Demoted { get; set; }
 

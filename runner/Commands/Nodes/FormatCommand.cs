@@ -129,12 +129,13 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
         options = isJoining
             ? options with { MayHaveLostRecords = true, IsStandalone = false, InitialVoters = [] }
             : options;
-        var isResumed = NodeRestore.IsUnfinished(settings);
-        if (await Write(settings, options, isNew: existing.Count == 0 && !isJoining) is { } problem)
+        var isResumed = _restore is not null && NodeRestore.IsUnfinished(settings);
+        var mayRestore = isResumed || (existing.Count == 0 && !isJoining);
+        if (await Write(settings, options, mayRestore) is { } problem)
         {
             return Refuse(problem);
         }
-        Tell(settings, isResumed && _restore is not null ? [] : existing);
+        Tell(settings, isResumed ? [] : existing);
         if (isJoining)
         {
             output.WriteLine("the cluster exists already, so this node will catch up before it votes");
@@ -145,14 +146,14 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
     /// <summary>
     /// A node of a cluster that exists already copies its replicas from that, not from a backup.
     /// </summary>
-    private Task<string?> Write(NodeSettings settings, NodeFormatOptions options, bool isNew)
+    private Task<string?> Write(NodeSettings settings, NodeFormatOptions options, bool mayRestore)
     {
         if (_restore?.ForeignDirectory(settings) is { } foreign)
         {
             return Task.FromResult<string?>(
                 $"{foreign} belongs to another cluster, or to the restore of another backup. Empty it first");
         }
-        if (_restore is null || !(isNew || NodeRestore.IsUnfinished(settings)))
+        if (_restore is null || !mayRestore)
         {
             return NodeFormatting.Run(settings, options);
         }
