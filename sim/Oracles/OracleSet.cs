@@ -55,7 +55,7 @@ internal sealed class OracleSet
         _compacted = new CompactedTransactions(Transactions);
         _looks = new PartitionOffsetChecks(_committed, new StableOffsetIsExact(Transactions, replicas));
         var (failed, marker, sent) = (new FailedDirectory(), new CleanMarker(), new SentIsSound());
-        var epochs = new EpochsBeforeRecovery();
+        var (epochs, points) = (new EpochsBeforeRecovery(), new RecoveryPoints());
         Quorum = new QuorumSteps(voters);
         var reached = new LeaderIsReached(voters) { Model = Quorum.Model };
         if (!isAttached)
@@ -66,7 +66,7 @@ internal sealed class OracleSet
         [
             stored, _logs, replicas, Transactions, _looks, new CleaningLeavesActive(), failed, marker, sent,
             _inspection, _compacted, new LoadedStateIsLogged(Transactions, replicas),
-            Quorum, new MetadataIsTheSame(),
+            Quorum, new MetadataIsTheSame(), points,
             new DamageIsNotTruncated(identities, isSyncedTopic),
             new ControllersBegin(), new VotersChangeInTurn(replicas), reached, _decisions,
             _stops, new EpochStateStays(), _steps, _groups, _losses, new VoteIsDurable(),
@@ -74,7 +74,7 @@ internal sealed class OracleSet
         ];
         IReadOnlyList<IDiskWatcher> watchers =
         [
-            failed, marker, new ReplacedWhole(), new RecoveryPoints(), new SnapshotIsOfLog(), _inspection,
+            failed, marker, new ReplacedWhole(), points, new SnapshotIsOfLog(), _inspection,
             new SnapshotBeforeLog(), new TopicBeforeRecords(), epochs, new MovedIsWhole(),
             new DamageFollowsMoves(), new JournalCopies(),
             new LogShrinksAtItsEnds(),

@@ -240,7 +240,12 @@ internal static class UndoneFixes
 
         // A damaged segment whose indexes cannot be rebuilt is never opened, and so never repaired.
         new("unopenable-segment-stays-damaged", ["V12"], [
-            new("engine/Log/Reading/SegmentRepair.cs", "isGone || isUnopenable", "isGone"),
+            new("engine/Log/Reading/SegmentRepair.cs", "await RepairUnloaded(sources)", "isGone"),
+        ]),
+
+        // A backup that is repeated on a silent cluster stops the remaining node, fails, and starts none.
+        new("repeated-backup-leaves-nodes-down", ["V10"], [
+            new("engine/Maintenance/Procedures/Procedures.cs", "await _run.Commands.StartOwed();", ""),
         ]),
 
         // A controller sets its metadata log aside after one failed read.
@@ -262,6 +267,11 @@ internal static class UndoneFixes
         // Two writers of dead letters displace each other's download for ever.
         new("dead-letter-download-displaced", ["share-end"], [
             new("engine/Node/DeadLetters/DeadLetterWriter.cs", "job.Download = source.Download;", ""),
+        ]),
+
+        // A controller may not take the snapshot that replaces records which it has failed to read.
+        new("snapshot-after-a-failed-read", ["too-early"], [
+            new("sim/Strict/Limits/SnapshotsKeepPace.cs", " + _failedReads.GetValueOrDefault(node))", ")"),
         ]),
 
         // A leader must count the fetch of a restarted voter, although that fetch still waits for a probe.

@@ -32,7 +32,7 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
 
     /// <summary>
     /// True if the run has failed although another replica has the records: its batches do not fit, or the
-    /// file is gone, cannot be opened, or does not keep them.
+    /// file is gone or does not keep them.
     /// </summary>
     public bool NeedsNewFiles { get; private set; }
 
@@ -44,9 +44,10 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
         _life = segment.Checked;
         var isGone = status == IoStatus.NotFound || segment.IsMissing
             || (segment is { SizeBytes: 0, Damage: not null } && segment.BaseOffset < segment.EndOffset);
-        var isRepaired = status == IoStatus.Ok && !isGone && await RepairAll(sources);
-        var isUnopenable = status != IoStatus.Ok && segment.IsBeyondRebuild;
-        NeedsNewFiles = !isRepaired && IsUnchanged && (NeedsNewFiles || isGone || isUnopenable);
+        var isRepaired = !isGone && (status == IoStatus.Ok
+            ? await RepairAll(segment.File!, sources)
+            : segment.IsBeyondRebuild && await RepairUnloaded(sources));
+        NeedsNewFiles = !isRepaired && IsUnchanged && (NeedsNewFiles || isGone);
         if (isRepaired)
         {
             (segment.Damage, segment.UnreadableAt, segment.IsDamageReported) = (null, null, false);
@@ -54,30 +55,43 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
         if (isRepaired && segment.IsBeyondRebuild)
         {
             segment.IsBeyondRebuild = false;
-            await log.Loader.Rebuild(segment);
+            await (segment.IsLoaded ? log.Loader.Rebuild(segment) : log.Loader.Load(segment));
         }
         pin.Release();
         return isRepaired;
     }
 
-    private async EngineTask<bool> RepairAll(IReadOnlyList<BatchSource> sources)
+    /// <summary>The damage keeps the indexes from being rebuilt, but the repair needs none.</summary>
+    private async EngineTask<bool> RepairUnloaded(IReadOnlyList<BatchSource> sources)
+    {
+        var path = _store.PathOf(LogFileNames.Segment(segment.BaseOffset));
+        if ((await log.Disk.Open(path, OpenMode.Existing)).File is not { } file)
+        {
+            return false;
+        }
+        var isRepaired = await RepairAll(file, sources);
+        log.Disk.Close(file);
+        return isRepaired;
+    }
+
+    private async EngineTask<bool> RepairAll(IFile file, IReadOnlyList<BatchSource> sources)
     {
         var start = new OffsetPosition(segment.BaseOffset, 0);
         var repairedEnd = 0;
         segment.Checked.Forget();
         while (IsUnchanged && segment.SizeBytes > 0
-            && await _check.Run(segment, start.Position, segment.SizeBytes, start.Offset) is { } damage)
+            && await _check.Run(segment, file, start.Position, segment.SizeBytes, start.Offset) is { } damage)
         {
             byte[]? copy = null;
             for (var i = 0; i < sources.Count && copy is null; i++)
             {
-                copy = await FittingCopy(damage, sources[i]);
+                copy = await FittingCopy(file, damage, sources[i]);
             }
 
             // Damage in the bytes just written is the disk's, and no copy helps.
             var hasReturned = damage.Start.Position + copy?.Length <= repairedEnd;
             NeedsNewFiles = copy is null ? NeedsNewFiles : hasReturned;
-            if (copy is null || hasReturned || !await Write(damage.Start.Position, copy))
+            if (copy is null || hasReturned || !await Write(file, damage.Start.Position, copy))
             {
                 return false;
             }
@@ -86,7 +100,7 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
         return IsUnchanged;
     }
 
-    private async EngineTask<byte[]?> FittingCopy(SliceDamage damage, BatchSource source)
+    private async EngineTask<byte[]?> FittingCopy(IFile file, SliceDamage damage, BatchSource source)
     {
         var (next, position) = damage.Start;
         List<byte> copy = [];
@@ -111,7 +125,7 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
             }
             copy.AddRange(bytes.Span);
             (rest, next, position) = (rest[bytes.Length..], batch.EndOffset, position + bytes.Length);
-            afterGap = position > damage.Position ? await SoundOffsetAt(position) : null;
+            afterGap = position > damage.Position ? await SoundOffsetAt(file, position) : null;
             if (afterGap == next)
             {
                 return [.. copy];
@@ -132,13 +146,13 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
     /// <summary>
     /// Returns the offset at which the own log goes on there; null if no sound batch begins.
     /// </summary>
-    private async EngineTask<Offset?> SoundOffsetAt(int position)
+    private async EngineTask<Offset?> SoundOffsetAt(IFile file, int position)
     {
         if (position == segment.SizeBytes)
         {
             return segment.EndOffset;
         }
-        var walker = new BatchWalker(shard, log.Disk, segment.File!, position, shard.Knobs.SegmentWalkBytes);
+        var walker = new BatchWalker(shard, log.Disk, file, position, shard.Knobs.SegmentWalkBytes);
         var batch = await walker.Peek(segment.SizeBytes);
         var isSound = batch is not null && BatchCheck.IsBatch((await walker.Bytes(batch.Value)).Span);
         walker.Release();
@@ -146,11 +160,11 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
     }
 
     /// <summary>Ends the active segment first, because its syncs belong to the log's writer.</summary>
-    private async EngineTask<bool> Write(int position, byte[] copy)
+    private async EngineTask<bool> Write(IFile file, int position, byte[] copy)
     {
         await log.SegmentLock.Take();
         var isWritten = IsUnchanged && (!_store.IsActive(segment) || await log.Roll()) && IsUnchanged
-            && await Overwrite(segment.File!, position, copy);
+            && await Overwrite(file, position, copy);
         log.SegmentLock.End();
         return isWritten;
     }

@@ -18,7 +18,11 @@ internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epoc
     /// Validates the bytes [start, end) of an open segment for a fetch at offset <paramref name="from"/>.
     /// Returns null if they are sound.
     /// </summary>
-    public async EngineTask<SliceDamage?> Run(Segment segment, int start, int end, Offset from)
+    public EngineTask<SliceDamage?> Run(Segment segment, int start, int end, Offset from) =>
+        Run(segment, segment.File!, start, end, from);
+
+    /// <summary>Does the same for a segment that need not be loaded.</summary>
+    public async EngineTask<SliceDamage?> Run(Segment segment, IFile file, int start, int end, Offset from)
     {
         var known = segment.Checked;
         known.ForgetOld(shard.Now);
@@ -29,8 +33,7 @@ internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epoc
         shard.Trace.Mark("slice-checked");
         var isActive = store.IsActive(segment);
         var written = segment.SizeBytes;
-        var walker = new BatchWalker(
-            shard, store.Disk, segment.File!, start, shard.Knobs.SegmentWalkBytes);
+        var walker = new BatchWalker(shard, store.Disk, file, start, shard.Knobs.SegmentWalkBytes);
         var last = await Walk(walker, segment, end, from);
         var what = last.What;
         if (what is null && end < written && await walker.Peek(written) is { } next)
@@ -91,7 +94,7 @@ internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epoc
             {
                 return found;
             }
-            if (batch.Attributes.IsTransactional && !segment.IsAbortedProven)
+            if (batch.Attributes.IsTransactional && segment is { IsLoaded: true, IsAbortedProven: false })
             {
                 CheckAborted(segment, batch, bytes.Span, open ??= []);
             }

@@ -34,7 +34,9 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
         if (await TryLook() is not { } first)
         {
             run.Note(Unlisted);
-            await StopAll([.. nodes], down: nodes, owed: []);
+
+            // A silent cluster does not tell which nodes run, so a backup starts all, also after a failure.
+            await StopAll([.. nodes], down: nodes, owed: copy == NodeAction.Backup ? [.. nodes] : []);
             await Copy([.. nodes], started: [.. nodes], begun: null);
             return;
         }

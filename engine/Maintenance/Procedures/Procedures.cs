@@ -66,6 +66,7 @@ internal sealed class Procedures
         catch (MaintenanceException error)
         {
             _run.Watcher.OnFailing(error.Message);
+            await _run.Commands.StartOwed();
             throw await _run.Commands.WithState(error);
         }
     }

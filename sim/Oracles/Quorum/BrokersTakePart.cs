@@ -25,7 +25,7 @@ internal sealed class BrokersTakePart
 {
     private readonly SortedDictionary<int, Offset> _applied = [];    // applied metadata offset by node id
 
-    /// <summary>The last image that was checked, which is the latest that any node has applied.</summary>
+    /// <summary>The latest image that any node has applied.</summary>
     public MetadataImage Newest { get; private set; } = new();
 
     public void Check(World world, NodeId node, MetadataImage image)
@@ -33,11 +33,19 @@ internal sealed class BrokersTakePart
         // The maximum over all incarnations is safe, because an earlier incarnation cannot have applied a
         // later registration.
         _applied[node.Value] = Offset.Max(_applied.GetValueOrDefault(node.Value), image.AppliedEnd);
-        if (image.AppliedEnd <= Newest.AppliedEnd
-            || !world.Promises.Judges(["C1", "C2", "C4", "C5"], world.Damage.ExcuseForMetadata))
+        if (image.AppliedEnd <= Newest.AppliedEnd)
         {
             return;
         }
+        if (world.Promises.Judges(["C1", "C2", "C4", "C5"], world.Damage.ExcuseForMetadata))
+        {
+            CheckChanges(world, node, image);
+        }
+        Newest = image.Copy();
+    }
+
+    private void CheckChanges(World world, NodeId node, MetadataImage image)
+    {
         foreach (var broker in image.Brokers)
         {
             if (Newest.Broker(broker.Id) is not { } before)
@@ -68,7 +76,6 @@ internal sealed class BrokersTakePart
                 Check(topic, partition, image, Fail);
             }
         }
-        Newest = image.Copy();
 
         void Fail(string id, string words) =>
             world.Fail(new BrokenPromise(id, $"metadata up to {image.AppliedEnd}: {words}"), node);

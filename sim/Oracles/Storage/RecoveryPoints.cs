@@ -1,4 +1,6 @@
+using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Models.Histories;
 using Testbed.Sim.Formats;
 
@@ -8,12 +10,29 @@ namespace Testbed.Sim.Oracles;
 /// Checks that all records below a recovery point are synced when the node saves that point, because recovery
 /// does not examine them after a crash.
 /// </summary>
-internal sealed class RecoveryPoints : IDiskWatcher
+internal sealed class RecoveryPoints : IOracle, IDiskWatcher
 {
     public const string PromiseId = "S6";
     internal const string FileName = "recovery-point-offset-checkpoint";
 
+    /// <summary>A node learns that a fault has replaced a log only when it opens that log.</summary>
+    private readonly HashSet<(NodeId Node, TopicPartition? Log)> _replacedUnseen = [];
+
+    AppendEvents IOracle.Reads => AppendEvents.None;
+
     bool IDiskWatcher.WatchesData => false;
+
+    public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
+    {
+        if (happened is ReplicaReplaced replaced)
+        {
+            _replacedUnseen.Add((node, replaced.Partition));
+        }
+        else if (happened is LogOpened opened)
+        {
+            _replacedUnseen.Remove((node, opened.Partition));
+        }
+    }
 
     public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
     {
@@ -22,6 +41,10 @@ internal sealed class RecoveryPoints : IDiskWatcher
             if (StoredLogLocation.Find(world.Node(disk.Node), name)?.Disk != disk)
             {
                 continue;    // the log is being deleted, and its entry is removed next
+            }
+            if (_replacedUnseen.Contains((disk.Node, StoredLogLocation.PartitionOf(name))))
+            {
+                continue;
             }
             world.Promises.Count(PromiseId);
             var walk = new LogWalk(world.Node(disk.Node), name, isDurable: true);

@@ -29,6 +29,7 @@ internal sealed class LimitOracles
         _snapshots = new SnapshotsKeepPace(cluster, disturbances);
         cluster.World.Trace.AddOracle(_waits);
         cluster.World.Trace.AddOracle(_requests);
+        cluster.World.Trace.AddDiskWatcher(_snapshots);
         cluster.World.Network.Closing += _connections.OnClosing;
     }
 

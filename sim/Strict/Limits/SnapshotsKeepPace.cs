@@ -11,10 +11,10 @@ namespace Testbed.Sim.Strict;
 
 /// <summary>
 /// Checks the snapshots of the metadata log from both sides (KIP-630). A node takes no more of them than its
-/// settings and lowered feature levels ask for. In a quiet cluster it also takes each that is due, and
-/// deletes the old ones.
+/// settings and lowered feature levels ask for, and one for each failed read of its metadata. In a quiet
+/// cluster it also takes each that is due, and deletes the old ones.
 /// </summary>
-internal sealed class SnapshotsKeepPace(Cluster cluster, Disturbances disturbances)
+internal sealed class SnapshotsKeepPace(Cluster cluster, Disturbances disturbances) : IDiskWatcher
 {
     private const string BytesSetting = "metadata.log.max.record.bytes.between.snapshots";
     private const long DueMs = 2_000;
@@ -22,9 +22,19 @@ internal sealed class SnapshotsKeepPace(Cluster cluster, Disturbances disturbanc
 
     private readonly Dictionary<MetadataQuorum, (int Count, long CommittedBytes, int Downgrades)> _taken = [];
     private readonly Dictionary<NodeId, string?> _due = [];
+    private readonly Dictionary<NodeId, int> _failedReads = [];
     private Instant _lookedAt;
 
     private World World => cluster.World;
+
+    public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
+    {
+        if (status == IoStatus.Failed && request.Kind is DiskRequestKind.Open or DiskRequestKind.Read
+            && request.Path.StartsWith(MetadataQuorum.Directory, StringComparison.Ordinal))
+        {
+            _failedReads[disk.Node] = _failedReads.GetValueOrDefault(disk.Node) + 1;
+        }
+    }
 
     public void OnMark(NodeId node, string name)
     {
@@ -38,8 +48,9 @@ internal sealed class SnapshotsKeepPace(Cluster cluster, Disturbances disturbanc
         var count = _taken.GetValueOrDefault(quorum).Count + 1;
         var downgrades = machine.DowngradeCount;
         _taken[quorum] = (count, quorum.CommittedBytes, downgrades);
-        if (World.Promises.Judges(WaitPromises.TooEarly)
-            && count > byTime + downgrades + (quorum.CommittedBytes / BytesMaxOf(machine)))
+        var bySize = quorum.CommittedBytes / BytesMaxOf(machine);
+        if (World.Promises.Judges(WaitPromises.TooEarly, World.Damage.ExcuseForMetadata)
+            && count > byTime + bySize + downgrades + _failedReads.GetValueOrDefault(node))
         {
             var words = $"the node has taken {count} snapshots for {quorum.CommittedBytes} bytes of metadata";
             World.Fail(new BrokenPromise(WaitPromises.TooEarly, words), node);

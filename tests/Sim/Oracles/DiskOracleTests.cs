@@ -163,6 +163,19 @@ public sealed class DiskOracleTests
     }
 
     [Fact]
+    public void The_recovery_point_of_a_replaced_log_counts_once_the_node_has_opened_it()
+    {
+        _node.Open(Segment);
+        _node.Emit(new ReplicaReplaced(WatchedDisk.Partition));
+        Replace("recovery-point-offset-checkpoint", isSynced: true, "0\n1\nt 0 2\n");
+        _node.AssertInnocent();
+
+        _node.Emit(new LogOpened(WatchedDisk.Partition, default, default, 0));
+        Replace("recovery-point-offset-checkpoint", isSynced: true, "0\n1\nt 0 2\n");
+        _node.AssertBroken("S6");
+    }
+
+    [Fact]
     public void Compaction_leaves_the_newest_segment_alone()
     {
         _node.Open(Segment);

@@ -1,5 +1,6 @@
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Controller;
 using Testbed.Node.Groups;
 using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
@@ -25,6 +26,17 @@ public sealed class FalseAlarmTests
         node.View = new ShownPartition(new(new("t", 0), role, new(0), "1", zero, zero, zero, zero));
 
         Assert.Equal(isLoading, CoordinatorTerm.IsLoading(node.Shard!, "t", loadedCount: 0));
+    }
+
+    [Fact]
+    public void The_newest_metadata_is_followed_after_damage_to_the_metadata_log()
+    {
+        var (bench, brokers) = (new Bench(1), new BrokersTakePart());
+        bench.World.Damage.Add(bench.World.Node(Bench.Id).Disks[0], bench.World.Now);
+
+        brokers.Check(bench.World, Bench.Id, new MetadataImage { AppliedEnd = new Offset(7) });
+
+        Assert.Equal(7, brokers.Newest.AppliedEnd.Value);
     }
 
     [Fact]
