@@ -86,9 +86,11 @@ internal sealed class BrokerServer(NodeContext node)
         {
             ControllerAwaited = _server!.RefuseWhileWaiting,
             CopyFound = copy.OnOriginalRunning,
-            OutdatedFound = copy.OnOutdated,
+            OlderFound = copy.OnOlder,
+            NewerFound = copy.OnNewer,
             SessionRenewed = at => node.Self.Silence.OnSessionRenewed(at, self.TimeoutMs + self.HeartbeatMs),
             StoredEpoch = storage.StoredEpoch,
+            CopiedEnd = storage.PreviousEpoch < 0 ? node.Quorum!.LogEnd.Value : 0,
             IsCordoned = node.IsCordoned,
             AddEvidence = evidence.AddTo,
             LogEnds = leaderless.Describe,

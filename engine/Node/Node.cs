@@ -184,6 +184,8 @@ internal sealed class Node
                 _context.Shard, OtherControllers(), _context.Security.ToControllers, _context.ClusterId),
             Incarnation = self.Incarnation,
             CopyFound = () => _copy!.OnOriginalRunning(),
+            OlderLeaderFound = leader => _copy!.OnNewer(leader),
+            LastBrokerEpoch = storage.LastEpoch,
         };
         (_quorum, var reason) = await QuorumOpening.Open(
             _context.Shard, storage.Metadata, settings, _context.Metadata);

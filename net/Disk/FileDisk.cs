@@ -187,6 +187,9 @@ public sealed class FileDisk : IDisk, IWork
         return EnqueueName(() => _portable || !OperatingSystem.IsLinux() ? "" : FilesIdentity.Of(Name), null);
     }
 
+    EngineOp<string> IDisk.CreationId() =>
+        EnqueueName(() => _portable || !OperatingSystem.IsLinux() ? "" : FilesIdentity.CreationOf(Name), null);
+
     public IKeptNumber Keep(string name) => (_kept ??= new KeptNumbers(this)).Keep(name);
 
     public EngineOp<DiskSpace> Space() => EnqueueName(Volume.Measure, null);

@@ -24,6 +24,13 @@ internal static class FilesIdentity
     public static bool IsCopiedInto(string path) =>
         LinuxFiles.StatusOf(path, Wanted) is { } file && file.Changed != file.Modified;
 
+    /// <summary>Returns when meta.properties was created, or an empty string if that is unknown.</summary>
+    public static string CreationOf(string directory) =>
+        LinuxFiles.StatusOf(Path.Combine(directory, MetaProperties.FileName), Wanted)
+            is { Created: { Seconds: > 0 } time }
+            ? string.Create(CultureInfo.InvariantCulture, $"{time.Seconds}.{time.Nanoseconds}")
+            : "";
+
     /// <summary>Returns the id, or an empty string if the status of the files is unavailable.</summary>
     public static string Of(string directory) =>
         LinuxFiles.StatusOf(Path.Combine(directory, MetaProperties.FileName), Wanted) is { } file

@@ -39,6 +39,15 @@ internal sealed record MaintainerPlan : OperatorPlan
     /// <summary>If true, only the node of the first task has an intact copy of one batch.</summary>
     public bool FindsCopiesRotten { get; init; }
 
+    /// <summary>If true, one broker other than the node of the first task has almost no free space.</summary>
+    public bool FindsDiskTight { get; init; }
+
+    /// <summary>If true, a forgotten run has left its note that it has replaced that node's disk.</summary>
+    public bool FindsOldNote { get; init; }
+
+    /// <summary>If true, the operator first tries each task with --dry-run.</summary>
+    public bool TriesDryRun { get; init; }
+
     /// <summary>If true, somebody creates and deletes topics at the procedures' steps.</summary>
     public bool HasNeighbour { get; init; }
 
@@ -123,6 +132,9 @@ internal sealed record BackupTakerPlan : OperatorPlan
 {
     /// <summary>The throttle. A low one lets compaction, retention and elections overtake a backup.</summary>
     public long BytesPerSecond { get; init; } = long.MaxValue;
+
+    /// <summary>If true, the store of the backups fails and loses objects during the workload.</summary>
+    public bool HasStoreFaults { get; init; }
 }
 
 /// <summary>An operator who runs `testbed health` during the faults, and when they have ended.</summary>
@@ -138,6 +150,12 @@ internal sealed record HealthWatcherPlan : OperatorPlan
 
     /// <summary>Freezes the sick broker's process instead.</summary>
     public bool IsFrozen { get; init; }
+
+    /// <summary>A node that is down after the run, until the check has named it and its partitions.</summary>
+    public int? StoppedNode { get; init; }
+
+    /// <summary>A node whose disk is almost full after the run, until the check has named it.</summary>
+    public int? CrowdedNode { get; init; }
 
     /// <summary>A broker on which a batch is damaged after the run, until a scrub has repaired it.</summary>
     public int? DamagedNode { get; init; }

@@ -276,6 +276,10 @@ public sealed class PlanRun : IPlanRun
             NothingLeaks.Check(_cluster);
             _maintenance.Trials?.Run(AwaitHealth, MustRecover ? _until : World.Now);
         }
+        if (World.Violation is null && _until == Instant.Never)
+        {
+            _maintenance.RunDrills();
+        }
     }
 
     private bool MustRecover => _plan.Promises == PromiseScope.All && !Expected.IsDamaged;

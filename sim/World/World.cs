@@ -302,12 +302,6 @@ public sealed class World
                 next.Work.Run(next.Token);
             }
         }
-        catch (InvariantException error)
-            when (Damage.IsInMetadata && error.Message == Follower.LeaderLostRecords)
-        {
-            // Damaged voters can lose committed metadata. A node that notices it must stop.
-            Crash(next.Shard!.Id.Node, CrashKind.Process);
-        }
         catch (Exception error)
         {
             Error = Violation is null ? error : Error;

@@ -36,6 +36,7 @@ internal static class PlantedBugs
         .. PlantedTransactionBugs.All, .. PlantedSecurityBugs.All, .. PlantedRequestBugs.All,
         .. PlantedShardBugs.All, .. PlantedRegistryBugs.All,
         .. PlantedStrictBugs.All, .. PlantedAdminBugs.All, .. PlantedOperatorBugs.All,
+        .. PlantedTrackerBugs.All,
         .. PlantedProcedureBugs.All, .. PlantedSicknessBugs.All,
     ];
 

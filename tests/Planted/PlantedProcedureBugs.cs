@@ -92,6 +92,31 @@ internal static class PlantedProcedureBugs
             new("engine/Maintenance/Planning/DrainPlanner.cs", "has.Count < had.Count", "has.Count < 0"),
         ]) { Replicas = 3 },
 
+        // A drain gives replicas to a broker whose disks have no room for them.
+        new("drain-fills-other-disks", ["V9"], [
+            new("engine/Maintenance/Planning/DraftBroker.cs", "layout.RoomBytes ?? long.MaxValue", "long.MaxValue"),
+        ]) { Replicas = 3 },
+
+        // The note of a forgotten run makes a later one skip the replacement of the disk.
+        new("old-note-is-believed", ["V10"], [
+            new($"{Procedures}/DiskProcedure.cs", " && LacksOnlyVote(now, node, listener)", ""),
+        ]) { Replicas = 3 },
+
+        // Health does not show the note of an interrupted procedure.
+        new("health-hides-old-notes", ["V8"], [
+            new($"{Procedures}/UnfinishedWork.cs", ".. claims.Select(Of).Distinct(), ", ""),
+        ]) { Replicas = 3 },
+
+        // A node that was left out of a restore makes the cluster run with its newer metadata.
+        new("older-directories-are-accepted", ["V14"], [
+            new("engine/Node/Controller/Brokers/BrokerRegistration.cs", "(isOlder || isNewer)", "isNewer"),
+        ]) { Replicas = 3 },
+
+        // A restored cluster repeats its original's epochs, so a node that was left out continues its log.
+        new("restore-repeats-epochs", ["V14"], [
+            new("engine/Node/Quorum/Raft/Rules/EpochSkip.cs", "ageMs / 1_000", "0"),
+        ]) { Replicas = 3 },
+
         // A drained broker is not cordoned, and so gets the replicas of new topics.
         new("drained-broker-gets-replicas", ["V10"], [
             new($"{Procedures}/BrokerCordon.cs", "present.Value != All", "present.Value == All"),

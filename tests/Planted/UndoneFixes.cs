@@ -248,6 +248,16 @@ internal static class UndoneFixes
             new("engine/Maintenance/Procedures/Procedures.cs", "await _run.Commands.StartOwed();", ""),
         ]),
 
+        // A restore that is repeated after a power cut does not write the first records of the metadata log.
+        new("repeated-restore-lacks-metadata", ["V14"], [
+            new("engine/Node/Boot/NodeFormat.cs", "one.Names.Contains(RestoringName)", "false"),
+        ]),
+
+        // A broker that has failed to save its epoch is refused as an older copy of itself.
+        new("unsaved-epoch-looks-older", ["V2", "V3", "V6", "starts"], [
+            new("engine/Node/Metadata/BrokerMembership.cs", "registeredEpoch < CopiedEnd", "CopiedEnd < 0"),
+        ]),
+
         // A controller sets its metadata log aside after one failed read.
         new("metadata-log-given-up-after-one-read", ["S1"], [
             new(

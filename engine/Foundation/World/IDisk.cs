@@ -38,6 +38,11 @@ public interface IDisk
     EngineOp<string> FilesId();
 
     /// <summary>
+    /// Like <see cref="FilesId"/>, but changes only if the files are created anew, and not with their owner.
+    /// </summary>
+    EngineOp<string> CreationId() => FilesId();
+
+    /// <summary>
     /// Returns the number stored under this name in the log directory. Its value survives a process restart
     /// but is not synced.
     /// </summary>

@@ -64,6 +64,8 @@ internal abstract class DiskLayer(IShard shard, IDisk below) : IDisk
 
     public EngineOp<string> FilesId() => below.FilesId();
 
+    public EngineOp<string> CreationId() => below.CreationId();
+
     public IKeptNumber Keep(string name) => below.Keep(name);
 
     public EngineOp<DiskSpace> Space() => below.Space();

@@ -38,6 +38,7 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
             // A silent cluster does not tell which nodes run, so a backup starts all, also after a failure.
             await StopAll([.. nodes], down: nodes, owed: copy == NodeAction.Backup ? [.. nodes] : []);
             await Copy([.. nodes], started: [.. nodes], begun: null);
+            await ForgetClaims();
             return;
         }
         RequireAll(first, nodes);
@@ -56,6 +57,10 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
             var begun = await NoteRestore(nodes[0]);
             await StopAll(ordered, down, owed);
             await Copy(ordered, started: copy == NodeAction.Backup ? owed : ordered, begun);
+            if (copy == NodeAction.Restore)
+            {
+                await ForgetClaims();
+            }
             return true;
         });
     }
@@ -151,7 +156,6 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
         await RequireRestored(begun);    // a mixture may never become healthy
         await health.UntilRestored();
         await RequireRestored(begun);
-        await ForgetCopiedClaims();
     }
 
     private async EngineTask RequireRestored(ClaimEntry? begun)
@@ -173,10 +177,12 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
         });
     }
 
-    /// <summary>The restored metadata has the claim under which the backup was made.</summary>
-    private async EngineTask ForgetCopiedClaims()
+    /// <summary>
+    /// The metadata has the claim of an interrupted backup, or that under which a restored one was made.
+    /// </summary>
+    private async EngineTask ForgetClaims()
     {
-        var entries = copy == NodeAction.Backup || run.IsPretending ? [] : await run.Ask(run.Claims.Read);
+        var entries = run.IsPretending ? [] : await run.Ask(run.Claims.Read);
         foreach (var entry in entries.Where(static it => it.Procedure is BackupName or BegunName))
         {
             await run.Claims.Remove(entry);

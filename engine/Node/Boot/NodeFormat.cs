@@ -37,7 +37,10 @@ internal static class NodeFormat
         {
             return problem;
         }
-        var isNew = disks.First(one => ReferenceEquals(one.Disk, metadata.Disk)).Meta is null;
+
+        // An interrupted restore may have written meta.properties, but not the first records.
+        var isNew = disks.First(one => ReferenceEquals(one.Disk, metadata.Disk)).Meta is null
+            || disks.Exists(static one => one.Names.Contains(RestoringName));
         if (await directories.Claim(metadata.Disk) is { } refusal)
         {
             return refusal;

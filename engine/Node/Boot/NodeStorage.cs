@@ -44,6 +44,9 @@ internal sealed class NodeStorage(NodeContext node)
     /// </summary>
     public long StoredEpoch { get; private set; } = -1;
 
+    /// <summary>The last broker epoch that the directories show, also after a crash; otherwise -1.</summary>
+    public long LastEpoch { get; private set; } = -1;
+
     /// <summary>Validates the log directories and initializes the empty ones.</summary>
     /// <returns>Null on success; otherwise an error message that names the setting and the fix.</returns>
     public async EngineTask<string?> Open()
@@ -98,9 +101,10 @@ internal sealed class NodeStorage(NodeContext node)
             : await IncarnationFile.Last(node.Shard, Directories);
         var hasRun = disks.Exists(static one => one.Names.Contains(IncarnationFile.FileName));
         HasRegistered = hasRun || PreviousEpoch >= 0;
-        StoredEpoch = PreviousEpoch < 0 && hasRun && Directories.Count > 0
-            ? await IncarnationFile.EpochOfCopy(Directories[0].Disk)
-            : start.BrokerEpoch;
+        (LastEpoch, var isCopy) = PreviousEpoch < 0 && hasRun && Directories.Count > 0
+            ? await IncarnationFile.Read(Directories[0].Disk)
+            : (PreviousEpoch, false);
+        StoredEpoch = isCopy ? LastEpoch : start.BrokerEpoch;
         return problem ?? MissingLogDirectory();
     }
 

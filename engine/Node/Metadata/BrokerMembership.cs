@@ -41,8 +41,11 @@ internal sealed class BrokerMembership(
     /// <summary>Called when another process keeps running on copies of this broker's directories.</summary>
     internal Action? CopyFound { get; init; }
 
-    /// <summary>Called with a partition that the broker would lead from an outdated copy.</summary>
-    internal Action<string>? OutdatedFound { get; init; }
+    /// <summary>Called with the controller if it knows a later run than the directories do.</summary>
+    internal Action<NodeId>? OlderFound { get; init; }
+
+    /// <summary>Called with the controller if the directories know a later run than it does.</summary>
+    internal Action<NodeId>? NewerFound { get; init; }
 
     /// <summary>Called with the time at which an accepted heartbeat was sent.</summary>
     internal Action<Instant>? SessionRenewed { get; init; }
@@ -59,7 +62,13 @@ internal sealed class BrokerMembership(
     internal Func<List<BrokerHeartbeatRequestLogEnd>>? LogEnds { get; init; }
 
     /// <summary>The broker epoch at which the directories were shut down or copied; otherwise -1.</summary>
-    internal long StoredEpoch { get; init; } = -1;
+    internal long StoredEpoch { get; set; } = -1;
+
+    /// <summary>
+    /// For copies of a running broker's directories, the end of their metadata log; otherwise 0. They have
+    /// seen each registration below it, also if the broker has failed to save that epoch.
+    /// </summary>
+    internal long CopiedEnd { get; init; }
 
     /// <summary>Whether cordoned.log.dirs names a directory now (KIP-1066).</summary>
     internal Func<LogDirectory, bool> IsCordoned { get; init; } = static _ => false;
@@ -197,9 +206,9 @@ internal sealed class BrokerMembership(
     /// <summary>A broker with directories of its own waits on, because it may be a successor.</summary>
     private void OnIdTaken(RivalWatch rival, BrokerRegistrationResponse response)
     {
-        if (response.EndangeredPartition.Length > 0)
+        if (response.OtherEpoch >= 0)
         {
-            OutdatedFound?.Invoke(response.EndangeredPartition);
+            OnOtherMoment(response.OtherEpoch);
             return;
         }
         rival.OnRefused(response.HeartbeatCount);
@@ -207,6 +216,22 @@ internal sealed class BrokerMembership(
         if (rival.IsRunning && registered.Intersect(Working()).Any())
         {
             CopyFound?.Invoke();
+        }
+    }
+
+    private void OnOtherMoment(long registeredEpoch)
+    {
+        if (StoredEpoch < 0 || StoredEpoch > registeredEpoch)
+        {
+            NewerFound?.Invoke(metadata.Controller);
+        }
+        else if (registeredEpoch < CopiedEnd)
+        {
+            StoredEpoch = -1;
+        }
+        else
+        {
+            OlderFound?.Invoke(metadata.Controller);
         }
     }
 

@@ -68,17 +68,16 @@ internal static class IncarnationFile
     }
 
     /// <summary>
-    /// Returns the epoch in the file if the directory's files are copies, as of a running broker's snapshot;
-    /// otherwise -1.
+    /// Returns the epoch in the file or -1, and whether the directory's files are copies, as of a running
+    /// broker's snapshot.
     /// </summary>
-    public static async EngineTask<long> EpochOfCopy(IDisk disk)
+    public static async EngineTask<(long Epoch, bool IsCopy)> Read(IDisk disk)
     {
         var (_, text) = await AtomicText.Read(disk, FileName);
         return text?.Split(' ') is [var number, _, _, ..]
-            && !text.EndsWith(await disk.FilesId(), StringComparison.Ordinal)
             && long.TryParse(number, CultureInfo.InvariantCulture, out var epoch)
-                ? epoch
-                : NoEpoch;
+                ? (epoch, !text.EndsWith(await disk.FilesId(), StringComparison.Ordinal))
+                : (NoEpoch, false);
     }
 
     private static async EngineTask<string> CacheOf(IShard shard, IDisk disk) =>

@@ -31,6 +31,9 @@ internal sealed class EffectRunner(
 
     public Action? DamageFound { get; set; }
 
+    /// <inheritdoc cref="QuorumSettings.OlderLeaderFound"/>
+    public Action<NodeId>? OlderLeaderFound { get; init; }
+
     /// <summary>
     /// Stores a caller until its response is ready, and returns the token that identifies it.
     /// </summary>
@@ -107,6 +110,10 @@ internal sealed class EffectRunner(
                 break;
             case WithholdVote vote:
                 OnVoteWithheld(vote.Candidate);
+                break;
+            case RefuseLeader refusal:
+                Invariant.Assert(OlderLeaderFound is not null);
+                OlderLeaderFound(refusal.Leader);
                 break;
             case SendResponse response:
                 Respond(response.Token, response.Reply);

@@ -55,7 +55,10 @@ internal sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
         _snapshots = new SnapshotKeeper(shard, log, snapshots) { Retention = settings.Retention };
         _peers = new QuorumPeers(shard, settings, this);
         _refusals = new IdRefusals(shard, settings);
-        _effects = new EffectRunner(shard, log, _snapshots, core, _peers, _committed, Do);
+        _effects = new EffectRunner(shard, log, _snapshots, core, _peers, _committed, Do)
+        {
+            OlderLeaderFound = settings.OlderLeaderFound,
+        };
         _batches = new BatchMaker(shard);
         log.Listen(this);
     }

@@ -153,6 +153,10 @@ internal sealed class QuorumOpening
             new ReplicaSettings(_settings.ClusterId, self, _settings.Timeouts)
             {
                 OnlyJoins = _settings.OnlyJoins,
+                FirstElection = EpochSkip.FirstElection(log.Last.Epoch, _shard.WallMs - _log!.LastMs ?? 0),
+
+                // A shorter log is being fetched again, and may end with uncommitted records.
+                CommittedBefore = new(_settings.LastBrokerEpoch < log.End.Value ? _settings.LastBrokerEpoch + 1 : 0),
             },
             InitialState(saved ?? first, log.Last.Epoch, self),
             log,

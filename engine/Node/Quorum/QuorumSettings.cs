@@ -62,6 +62,12 @@ internal sealed record QuorumSettings
     /// <summary>Called when a voter has found another process on a copy of this node's directory.</summary>
     internal Action? CopyFound { get; init; }
 
+    /// <summary>Called with a leader that lacks committed records of this node, which must then end.</summary>
+    internal Action<NodeId>? OlderLeaderFound { get; init; }
+
+    /// <summary>The last broker epoch that the directories show, or -1. It is a committed offset.</summary>
+    internal long LastBrokerEpoch { get; init; } = -1;
+
     /// <summary>Set if the node has other data, beside which it must not found a new cluster.</summary>
     internal string? EmptyLogProblem { get; init; }
 

@@ -10,9 +10,14 @@ internal static class TierTroubles
     private const string Effect =
         "Until then, old records cannot be read, and local segments are not deleted";
 
+    private const string Decide = "Run `testbed store continue --as copy` in a clone. Run `testbed store "
+        + "continue --as original` in the cluster that keeps the store, as after a restore";
+
     public static IEnumerable<NodeTrouble> Of(TieredStorage tiers) => tiers.Context switch
     {
         null => [],
+        { Guard: { HasConflict: false, IsDisputed: false }, Disks.AwaitsDecision: true, Store: var store } =>
+            [OfCopies(store.Name), .. OfStore(tiers, store)],
         { Guard: { AwaitsDecision: true } guard, Store: var store } =>
             [OfConflict(store.Name, guard.HasConflict), .. OfStore(tiers, store)],
         { Store: var store } => OfStore(tiers, store),
@@ -27,8 +32,14 @@ internal static class TierTroubles
                 + "nothing, and deletes no tiered record"
             : $"a second cluster, which is a clone or its original, uses the object store {store}. "
                 + "This one deletes no record there",
-        "Run `testbed store continue --as copy` in a clone. Run `testbed store continue --as original` in "
-            + "the cluster that keeps the store, as after a restore. Complete an outdated copy first");
+        $"{Decide}. Complete an outdated copy first");
+
+    private static NodeTrouble OfCopies(string store) => new(
+        NodeTrouble.StoreConflict,
+        store,
+        "this cluster has started from copies of its directories, so its original may still need the object "
+            + $"store {store}. It deletes no record there",
+        Decide);
 
     private static List<NodeTrouble> OfStore(TieredStorage tiers, WatchedStore store)
     {

@@ -57,7 +57,8 @@ namespace Testbed.Node.Tiers;
 /// <para>
 /// The cluster that goes on is the one that wrote first, and that may be the clone. A cluster with a conflict
 /// therefore writes a dispute, a mark that stops the other cluster's deletions, also in a later generation. A
-/// new process waits some rounds before its first deletion, so that a running original has time for that.
+/// new process waits some rounds before its first deletion, so that a running original has time for that. If
+/// the original is stopped, <see cref="CopiedDisks"/> holds the clone back.
 /// </para>
 /// <para>
 /// A full store takes no mark, but only deletions can make room in it. Each broker therefore keeps some spare
@@ -106,7 +107,7 @@ internal sealed class StoreGuard
     /// <summary>True while a second cluster has a conflict with this one.</summary>
     public bool IsDisputed => !HasConflict && _marks.IsDisputed;
 
-    public bool AwaitsDecision => HasConflict || IsDisputed;
+    public bool AwaitsDecision => HasConflict || IsDisputed || _context.Disks.AwaitsDecision;
 
     /// <summary>Each fetch asks, so the ledger is parsed only after a change.</summary>
     public bool IsCurrent
@@ -131,7 +132,8 @@ internal sealed class StoreGuard
     public bool IsTrusted => IsCurrent && _deletesFrom is not null && _marks.MatchedAt is not null;
 
     /// <summary>Whether objects may go. A clone waits so long that its original can stop it.</summary>
-    public bool MayDelete => IsTrusted && !IsDisputed && _marks.MatchedAt >= _deletesFrom;
+    public bool MayDelete =>
+        IsTrusted && !IsDisputed && _marks.MatchedAt >= _deletesFrom && _context.Disks.AreOwn;
 
     /// <summary>Returns true once the ticket's mark or a later one is stored.</summary>
     public async EngineTask<bool> Pass(long ticket)

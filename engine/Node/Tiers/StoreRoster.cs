@@ -110,6 +110,7 @@ internal sealed class StoreRoster(TierContext context)
         await Enter($"{folder}{context.Self}");
         IsVerified = true;
         HasReceipt = await _receipt.Write();
+        await context.Disks.Check();
     }
 
     private async EngineTask<bool> WriteId(string folder)

@@ -19,6 +19,7 @@ internal sealed class TierContext
         (Shard, Metadata, Values) = (shard, metadata, values);
         Store = new WatchedStore(shard, store);
         Roster = new StoreRoster(this);
+        Disks = new CopiedDisks(this);
         Writer = new LedgerWriter(this);
         _copies = new TransferRate(shard, () => values().Get(Setting.Tier.CopyMaxBytesPerSecond));
         var fetches = new TransferRate(shard, () => values().Get(Setting.Tier.FetchMaxBytesPerSecond));
@@ -39,6 +40,8 @@ internal sealed class TierContext
     public RemoteCache Cache { get; }
 
     public StoreRoster Roster { get; }
+
+    public CopiedDisks Disks { get; }
 
     public StoreLedger Ledger => new(Image);
 

@@ -146,6 +146,10 @@ internal static class ReplicationPromiseRows
             "V12", "A scrub finds damage, and has it repaired if one good copy is left.", "RepairTrial"),
         PromiseRow.Oracle(
             "V13", "A backup of a running cluster has all its partitions at one instant.", "BackupsAreWhole"),
+        PromiseRow.Oracle(
+            "V14",
+            "A restored cluster has the records and the metadata of its backup, or a node refuses to run.",
+            "LiveRestoreDrill, ColdRestoreDrill"),
         PromiseRow.Oracle("E1", "Each error response has a cause.", "ErrorsHaveCauses, LeadersTakeRecords"),
         PromiseRow.Oracle(
             "E2", "Each closed connection and each timeout has a cause.", "ConnectionsStayOpen"),

@@ -9,7 +9,8 @@ internal static class BackupDraw
 {
     private const int Taker = 624;
 
-    public static RequiredMark[] Marks => [new("backup-made", 500), new("backup-cut-repeated", 1_000)];
+    public static RequiredMark[] Marks =>
+        [new("backup-made", 500), new("backup-cut-repeated", 1_000), new("backup-restored", 500)];
 
     /// <summary>A restore of the disks takes back what the cluster has committed.</summary>
     public static Plan AddTo(Plan plan, Prng random)
@@ -20,6 +21,7 @@ internal static class BackupDraw
             Topic = plan.Topics[0].Name,
             PauseMsMax = random.Between(300, 3_000),
             BytesPerSecond = random.Chance(1, 2) ? long.MaxValue : random.Between(100_000, 1_000_000),
+            HasStoreFaults = random.Chance(1, 2),
         };
         return HealthDraw.CanAsk(plan) && !plan.Faults.Any(static it => it is RestoredBackup)
             ? plan with { Clients = [.. plan.Clients, taker] }

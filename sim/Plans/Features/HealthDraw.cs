@@ -32,6 +32,8 @@ internal static class HealthDraw
             SickNode = random.Chance(1, 2) ? Broker() : null,
             IsFrozen = random.Chance(1, 2),
             DamagedNode = random.Chance(2, 3) ? Broker() : null,
+            StoppedNode = random.Chance(1, 2) ? random.Shuffled(plan.Nodes)[0].Id : null,
+            CrowdedNode = random.Chance(1, 3) ? random.Shuffled(plan.Nodes)[0].Id : null,
         };
         return CanAsk(plan) ? plan with { Clients = [.. plan.Clients, watcher] } : plan;
 

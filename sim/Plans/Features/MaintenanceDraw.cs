@@ -26,7 +26,7 @@ internal static class MaintenanceDraw
         new("procedure-add", 1_000), new("procedure-replace-disk", 5_000), new("procedure-killed", 500),
         new("procedure-continued", 5_000), new("procedure-stopped", 500), new("procedure-backup", 9_000),
         new("procedure-restore", 9_000), new("procedure-downgrade", 9_000),
-        new("fault.blocked-restart", 1_000), new("command-failed", 1_000),
+        new("fault.blocked-restart", 1_000), new("command-failed", 1_000), new("disks-restored", 1_000),
     ];
 
     public static Plan AddTo(Plan plan, Prng random)
@@ -91,7 +91,7 @@ internal static class MaintenanceDraw
             _ => TasksOf(plan, random),
         };
         var kind = tasks[0].Procedure;
-        var isRotten = kind == MaintenanceKind.ReplaceDisk && random.Chance(2, 3);
+        var isRotten = kind == MaintenanceKind.ReplaceDisk && random.Chance(1, 2);
         var first = Maintainer(plan, random, FirstMaintainer, tasks);
         first = first with
         {
@@ -100,6 +100,9 @@ internal static class MaintenanceDraw
             FindsNodeDead =
                 kind is MaintenanceKind.Backup or MaintenanceKind.ReplaceDisk && random.Chance(1, 3),
             FindsCopiesRotten = isRotten,
+            FindsDiskTight = kind is MaintenanceKind.Drain or MaintenanceKind.Remove && random.Chance(1, 2),
+            FindsOldNote = kind == MaintenanceKind.ReplaceDisk && !isRotten,
+            TriesDryRun = random.Chance(1, 2),
         };
         plan = kind == MaintenanceKind.Drain ? Narrowed(plan, random) : MaybeBlocked(plan, random, first);
         return MaybeDynamic(plan, random) with { Clients = [.. plan.Clients, first] };

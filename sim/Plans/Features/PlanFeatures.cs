@@ -164,7 +164,7 @@ internal static class PlanFeatures
         {
             Marks = [new("client.restart-judged", 1_000), new("client.restart-blocked", 1_000)],
         },
-        new("procedure-alone", OneIn: 6, MaintenanceDraw.Alone)
+        new("procedure-alone", OneIn: 3, MaintenanceDraw.Alone)
         {
             BrokersMin = MaintenanceDraw.BrokersMin,
             SparesSingleNodes = true,

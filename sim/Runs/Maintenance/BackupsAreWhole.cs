@@ -6,9 +6,9 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Maintenance.Backups;
 using Testbed.Maintenance.Queries;
-using Testbed.Models.Histories;
 using Testbed.Node.Replication;
 using Testbed.Sim.Clusters;
+using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Workloads;
 
@@ -26,12 +26,18 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
 {
     public const string PromiseId = "V13";
 
+    private const int KeptCount = 2;
+
     private readonly SimStore _store = new(cluster.World);
     private readonly Dictionary<TopicPartition, PartitionFacts> _facts = [];
+    private readonly SortedSet<string> _lost = new(StringComparer.Ordinal);    // keys of objects
     private long _commitCount;
+    private int _madeCount;
 
     /// <summary>The reason why no backup has been made since the faults; null once one has.</summary>
     public string? Owed { get; private set; } = "it has not begun";
+
+    public SavedBackup? Last { get; private set; }
 
     private World World => cluster.World;
 
@@ -65,49 +71,85 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
         {
             await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
             var isLast = !client.Expected.IsWorkTime;
+            Disturb(random, isWanted: plan.HasStoreFaults && !isLast);
             try
             {
+                var (before, logs) = (cluster.NewestMetadata, new BackupsMatchLogs(cluster));
                 var backup = new LiveBackup(new ClusterQueries(client.Cluster), store)
                 {
                     BytesPerSecond = isLast ? long.MaxValue : plan.BytesPerSecond,
                     WaitMs = 5_000,
                 };
                 var made = await backup.Run();
-                await store.KeepNewest(2);
-                await Judge(client, store, await store.Manifest(made.Id));
+                World.Trace.Mark(client.Node, "backup-made");
+                Check(FlawOf(new(made, _store.Bucket, before, cluster.NewestMetadata), logs));
+                await store.KeepNewest(KeptCount);
+                Last = new(await store.Manifest(null), _store.Bucket, before, cluster.NewestMetadata);
+                Check(FlawOfStore(made));
                 Owed = isLast ? null : "it has not ended";
             }
             catch (MaintenanceException error)
             {
                 Owed = error.Message;
-                client.Check(error.Cause == StopCause.StoreFailed ? new(PromiseId, error.Message) : null);
+                Check(error.Cause == StopCause.StoreFailed && _store.Troubles is [] ? $"fails: {Owed}" : null);
             }
         }
+
+        void Check(string? flaw) => client.Check(flaw is null ? null : new(PromiseId, $"a backup {flaw}"));
     }
 
     private PartitionFacts FactsOf(TopicPartition partition) =>
         CollectionsMarshal.GetValueRefOrAddDefault(_facts, partition, out _) ??= new();
 
-    private async EngineTask Judge(ClientContext client, BackupStore store, BackupManifest backup)
+    /// <summary>Lets the store fail during the next backup, or lose an object before it.</summary>
+    private void Disturb(Prng random, bool isWanted)
     {
-        World.Trace.Mark(client.Node, "backup-made");
-        World.Promises.Count(PromiseId);
-        var steady = backup.Partitions.Where(it => !FactsOf(it.Name).HasGoneBack).ToList();
-        var problem = SplitOf(steady);
-        foreach (var saved in backup.Partitions)
+        _store.Troubles.Clear();
+        if (isWanted && random.Chance(1, 2))
         {
-            var batches = new List<StoredBatch>();
-            foreach (var piece in saved.Objects)
-            {
-                var bytes = await store.Read(piece);
-                for (var at = 0; at < bytes.Length; at += batches[^1].SizeBytes)
-                {
-                    batches.Add(StoredBatch.Read(bytes.AsSpan(at)));
-                }
-            }
-            problem ??= FlawOf(saved, batches);
+            var effect = random.Chance(1, 2) ? StoreEffect.Failing : StoreEffect.Full;
+            _store.Troubles.Add(new(static _ => true, effect, (int)random.Between(5, 40), 0));
         }
-        client.Check(problem is null ? null : new BrokenPromise(PromiseId, $"a backup {problem}"));
+        else if (isWanted && random.Shuffled(_store.Bucket.KeysIn("topics/")) is [var key, ..])
+        {
+            _store.Bucket.Delete(key);
+            _lost.Add(key);
+        }
+    }
+
+    private string? FlawOf(SavedBackup backup, BackupsMatchLogs logs)
+    {
+        World.Promises.Count(PromiseId);
+        var partitions = backup.Manifest.Partitions;
+        if (backup.Manifest.Objects.FirstOrDefault(it => !backup.Bucket.Objects.ContainsKey(it.Key)) is { } lost)
+        {
+            return $"relies on the missing object {lost.Key}";
+        }
+        var omitted =
+            from topic in backup.Before.Topics
+            where backup.After.Topic(topic.Id) is not null
+            from partition in topic.Partitions
+            where !partitions.Any(it => it.TopicId == topic.Id && it.Name.Partition == partition.Index)
+            select $"lacks {topic.Name}-{partition.Index}";
+        var flaws =
+            from saved in partitions
+            let batches = backup.BatchesOf(saved)
+            select FlawOf(saved, batches) ?? logs.FlawOf(saved, batches);
+        return SplitOf([.. partitions.Where(it => !FactsOf(it.Name).HasGoneBack)])
+            ?? omitted.Concat(flaws).OfType<string>().FirstOrDefault();
+    }
+
+    /// <summary>The newest backups stay, each with all its objects.</summary>
+    private string? FlawOfStore(BackupManifest made)
+    {
+        var kept = _store.Bucket.KeysIn("backups/")
+            .Select(key => BackupManifest.TryParse(_store.Bucket.Objects[key])!).ToList();
+        var missing = kept.SelectMany(static it => it.Objects).Select(static it => it.Key)
+            .Where(key => !_store.Bucket.Objects.ContainsKey(key) && !_lost.Contains(key));
+        _madeCount++;
+        return !Last!.Manifest.Write().SequenceEqual(made.Write()) ? "is not the newest one in its store"
+            : kept.Count > KeptCount || kept.Count < int.Min(KeptCount, _madeCount) ? $"keeps {kept.Count}"
+            : missing.Select(static key => $"deletes {key}, which a kept backup needs").FirstOrDefault();
     }
 
     private string? SplitOf(List<SavedPartition> all)
@@ -124,19 +166,19 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
         long PassedAt(SavedPartition it) => FactsOf(it.Name).FirstAbove(it.End);
     }
 
-    private string? FlawOf(SavedPartition saved, List<StoredBatch> batches)
+    private string? FlawOf(SavedPartition saved, List<DiskBatch> batches)
     {
         var facts = FactsOf(saved.Name);
-        var next = batches is [var first, ..] ? long.Min(saved.Start, first.BaseOffset.Value) : saved.Start;
+        var next = batches is [var first, ..] ? long.Min(saved.Start, first.Base.Value) : saved.Start;
         foreach (var batch in batches)
         {
-            var (baseOffset, end) = (batch.BaseOffset.Value, batch.EndOffset.Value);
+            var (baseOffset, end) = (batch.Base.Value, batch.End.Value);
             if (baseOffset < next || end > saved.End)
             {
                 return $"has offset {baseOffset} of {saved.Name} twice, or beyond its cut";
             }
             if (!facts.IsCompacted
-                && (baseOffset > next || !facts.Batches.Contains((baseOffset, batch.Epoch.Value, batch.Crc))))
+                && (baseOffset > next || !facts.Batches.Contains((baseOffset, batch.Header.Epoch, batch.Header.Crc))))
             {
                 return $"lacks the batch at offset {next} of {saved.Name}";
             }

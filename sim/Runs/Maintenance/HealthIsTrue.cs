@@ -58,6 +58,12 @@ internal sealed class HealthIsTrue(MaintenanceStage stage, Cluster cluster)
             ? null
             : $"health does not say that broker {node} has damaged records");
 
+    /// <summary>Repeats the check until it names a node whose disk is almost full.</summary>
+    public void BeginWithCrowded(int node) => Begin(check =>
+        check.Problems.Exists(it => it.Node == node && it.Kind == NodeTrouble.DiskAlmostFull)
+            ? null
+            : $"health does not say that a disk of node {node} is almost full");
+
     public void BeginWithoutQuorum() => Begin(static check =>
         check.Problems.Exists(static it => it.IsUnknown) ? null : "health does not miss the quorum");
 
@@ -98,6 +104,10 @@ internal sealed class HealthIsTrue(MaintenanceStage stage, Cluster cluster)
         if (check.Problems.Find(static it => it.Kind == NodeTrouble.PossibleLoss) is { } loss)
         {
             return $"after the operator has accepted it, health says: {loss.Words}";
+        }
+        if (new ProblemsOfFacts(stage, cluster).Mistake(check) is { } mistake)
+        {
+            return mistake;
         }
         var waiting = check.Problems.FindAll(it => AwaitsLostFollower(it, down));
         var invented = check.Problems.Find(it => !IsOfSmallKeyMap(it) && !IsOfLostNodes(it, down)

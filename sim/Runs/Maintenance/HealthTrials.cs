@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Maintenance.Procedures;
 using Testbed.Node.Controller;
 using Testbed.Sim.Clusters;
 using Testbed.Sim.Faults;
@@ -53,6 +54,21 @@ internal sealed class HealthTrials
             new SicknessTrial(_stage, _cluster, health.Client!, until).Run(sick, _plan.IsFrozen);
             untilTrue(() => health.Begin(down: []));
         }
+        if (_plan.CrowdedNode is { } crowded && MayGoOn(crowded))
+        {
+            var volume = _cluster.Machine(crowded).Node.Disks[^1].Volume;
+            volume.Crowd(SimVolume.SizeBytes / 20);
+            untilTrue(() => health.BeginWithCrowded(crowded));
+            volume.Uncrowd();
+            untilTrue(() => health.Begin(down: []));
+        }
+        if (_plan.StoppedNode is { } stopped && MayGoOn(stopped) && CanSpare(stopped))
+        {
+            _stage.Machines.Kill(stopped);
+            untilTrue(() => health.Begin(down: [stopped]));
+            _stage.Machines.Begin(NodeAction.Start, stopped, _stage.OnDisturbed);
+            untilTrue(() => health.Begin(down: []));
+        }
         if (_plan.DamagedNode is { } damaged && MayGoOn(damaged))
         {
             if (!new RepairTrial(_cluster, health.Client!, until).Run(damaged))
@@ -75,6 +91,10 @@ internal sealed class HealthTrials
         bool MayGoOn(int id) => _stage.Members.Contains(id) && health.Client is not null
             && World.Violation is null && World.Now < until;
     }
+
+    /// <summary>Without a quorum or a broker, a check learns nothing.</summary>
+    private bool CanSpare(int node) => _cluster.Brokers.Any(it => it != node)
+        && (_stage.Stops.Voters() is var voters && (voters.Count >= 3 || !voters.Contains(node)));
 
     private void CopyStore() => (_storeCopy, _copiedMarks) = (World.Store.Bucket.Copy(), LastMarks());
 

@@ -47,11 +47,11 @@ internal sealed class HealthUnderFaults(Cluster cluster) : IOracle
         await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
         while (client.Expected.IsWorkTime)
         {
-            var began = World.Now;
+            var (began, offline) = (World.Now, WithOfflineDirectory());
             var check = await HealthCheck.Run(new ClusterQueries(client.Cluster));
             World.Trace.Mark(client.Node, check.Problems.Count == 0 ? "health-passed" : "health-failed");
             if (check.Problems.Count == 0 && World.Promises.Judges(HealthIsTrue.PromiseId)
-                && Overlooked(check, began) is { } fact)
+                && Overlooked(check, began, offline) is { } fact)
             {
                 client.Check(new BrokenPromise(HealthIsTrue.PromiseId, $"health passes, but {fact}"));
             }
@@ -59,8 +59,20 @@ internal sealed class HealthUnderFaults(Cluster cluster) : IOracle
         }
     }
 
-    private string? Overlooked(HealthCheck check, Instant began)
+    /// <summary>A directory stays offline until its process ends.</summary>
+    private List<Testbed.Node.Node> WithOfflineDirectory() =>
+    [
+        .. cluster.Machines.Where(static it => it.IsBroker).Select(static it => it.Running)
+            .OfType<Testbed.Node.Node>().Where(static it => it.Directories.Any(one => one.IsOffline)),
+    ];
+
+    private string? Overlooked(HealthCheck check, Instant began, List<Testbed.Node.Node> offline)
     {
+        if (cluster.Machines.Find(it => offline.Contains(it.Running!)) is { } broken
+            && check.IsRunningBroker(broken.Node.Id.Value))
+        {
+            return $"broker {broken.Node.Id} has an offline directory";
+        }
         if (_leaders.Count == 0 && !(_ledUntil >= began))
         {
             return "the quorum has no leader";

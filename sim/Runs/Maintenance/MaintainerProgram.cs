@@ -18,7 +18,8 @@ namespace Testbed.Sim.Runs;
 /// One simulated operator. The object outlives the operator's process, as a person remembers the command to
 /// repeat. Each start of the process continues with the current task.
 /// </summary>
-internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan plan) : IProcedureWatcher
+internal sealed class MaintainerProgram(MaintenanceStage stage, Cluster cluster, MaintainerPlan plan)
+    : IProcedureWatcher
 {
     /// <summary>Longer than a lease, and shorter than the time for the cluster's recovery.</summary>
     private const long WaitMs = 40_000;
@@ -33,6 +34,7 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
     private Neighbour? _neighbour;
     private Admin? _admin;
     private IShard? _shard;
+    private MaintenanceTask? _dryTask;    // the last one that has had its dry run
     private bool _hasBegun;
     private bool _isEndFatal = plan.IsKilledAtEnd;
     private int _actionCount;
@@ -54,22 +56,29 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
     /// <summary>Whether a procedure has said that it cannot tell whether a node is left out.</summary>
     public bool WasWarned { get; private set; }
 
+    private OperatorScene Scene => new(stage, cluster, plan, _random);
+
     private World World => stage.World;
 
     public async EngineTask Run(ClientContext client)
     {
         (_shard, _admin) = (client.Shard, new Admin(client.Cluster));
         await client.Shard.Delay(long.Max(1, plan.AtMs - World.Now.MsSince(default)));
-        await SetScene();
+        await SetScene(client);
         _ = AcceptLosses(client);
         while (_tasks is [var task, ..])
         {
             var began = World.Now;
             _failure = (null, began);
             Shell.OnAttempt(client.Shard, task);
+            if (plan.TriesDryRun && task != _dryTask && task.Procedure != MaintenanceKind.RaiseLevel)
+            {
+                await TryDry(new ClusterQueries(client.Cluster), task);
+                continue;
+            }
             try
             {
-                await Attempt(new ClusterQueries(client.Cluster), task);
+                await Attempt(new ClusterQueries(client.Cluster), task, isDry: false);
                 stage.Endings.OnComplete(this, task, isRefused: false);
                 await Finish(task);
             }
@@ -138,9 +147,9 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
         }
     }
 
-    private async EngineTask SetScene()
+    private async EngineTask SetScene(ClientContext client)
     {
-        if (_hasBegun)
+        if (_hasBegun || IsDone)
         {
             return;
         }
@@ -150,18 +159,22 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
             _neighbour = new Neighbour(plan.Id, stage.BrokerCount, _random);
             await _neighbour.Create(_admin!);
         }
-        if (plan.HasThrottles)
+        await Scene.Set(new ClusterQueries(client.Cluster), Shell);
+    }
+
+    /// <summary>The procedure may refuse, but it must change nothing.</summary>
+    private async EngineTask TryDry(ClusterQueries queries, MaintenanceTask task)
+    {
+        (_dryTask, var check) = (task, stage.Endings.OnDryRun(this, task));
+        try
         {
-            await stage.Throttles.Set(_admin!, plan.Topic);
+            await Attempt(queries, task, isDry: true);
         }
-        if (plan.FindsCopiesRotten && _tasks is [{ Nodes: [var replaced, ..] }, ..])
+        catch (MaintenanceException stop)
         {
-            stage.Machines.Rotten.Spoil(replaced);
+            Tell(stop.Message);
         }
-        if (plan.FindsNodeDead && _tasks is [{ Nodes: [var node, ..] }, ..] && stage.HasJoined(node))
-        {
-            Shell.LetDie(node);
-        }
+        check();
     }
 
     private void Tell(string words)
@@ -173,10 +186,11 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
         }
     }
 
-    private EngineTask Attempt(ClusterQueries queries, MaintenanceTask task)
+    private EngineTask Attempt(ClusterQueries queries, MaintenanceTask task, bool isDry)
     {
-        var options = new ProcedureOptions { WaitMs = WaitMs, CommandMs = CommandMs };
-        var (procedures, node) = (new Procedures(queries, Shell, this, options), task.Nodes[0]);
+        var options = new ProcedureOptions { WaitMs = WaitMs, CommandMs = CommandMs, IsDryRun = isDry };
+        IProcedureWatcher watcher = isDry ? new SilentWatcher() : this;
+        var (procedures, node) = (new Procedures(queries, Shell, watcher, options), task.Nodes[0]);
         var isDown = Shell.Exit!.IsDownConfirmed = Shell.Stopped.Any(id => id != Shell.DeadNode);
         return task.Procedure switch
         {
@@ -232,6 +246,10 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, MaintainerPlan p
             _tasks.Insert(0, task with { Procedure = MaintenanceKind.Add });
         }
         EndedAt = World.Now;
+        if (IsDone)
+        {
+            Scene.Clear();
+        }
     }
 
     /// <summary>Gives up if the cluster's shape forbids the task, and otherwise tries it again.</summary>

@@ -36,7 +36,7 @@ internal sealed class MaintenanceStage
         _underFaults = new(cluster);
         foreach (var plan in cluster.Plan.Clients.OfType<MaintainerPlan>())
         {
-            _maintainers.Add(plan.Id, new MaintainerProgram(this, plan));
+            _maintainers.Add(plan.Id, new MaintainerProgram(this, cluster, plan));
         }
         if (_maintainers.Count > 0)
         {
@@ -127,6 +127,28 @@ internal sealed class MaintenanceStage
             ? Listener.TryParse(
                 $"CONTROLLER://{SimNode.HostOf(new NodeId(node))}:{NodeProperties.ControllerPort}")
             : null;
+
+    /// <summary>Rehearses the restore of the kinds of backups that the run has made.</summary>
+    public void RunDrills()
+    {
+        if (_backups is { Owed: null, Last: { } backup })
+        {
+            Judge("backup-restored", new LiveRestoreDrill(World, backup).Run());
+        }
+        if (_cluster.Plan.Clients.OfType<MaintainerPlan>().Any(static it => it.Tasks.Any(task => task.StopsAll)))
+        {
+            Judge("disks-restored", new ColdRestoreDrill(World).Run());
+        }
+
+        void Judge(string mark, string? flaw)
+        {
+            World.Trace.Mark(NodeId.None, mark);
+            if (World.Promises.Judges(LiveRestoreDrill.PromiseId) && flaw is not null)
+            {
+                World.Fail(new BrokenPromise(LiveRestoreDrill.PromiseId, $"a restore {flaw}"), NodeId.None);
+            }
+        }
+    }
 
     /// <summary>Returns the violation that remains if nothing changes any more, or null.</summary>
     public BrokenPromise? Unfinished() =>

@@ -9,14 +9,19 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Runs;
 
 /// <summary>
-/// Checks the part of promise V9 that no procedure changes a replication factor or gives up a rack. A
-/// partition that is being moved lists its old and its new replicas, and that sum is no factor.
+/// Checks the part of promise V9 about moves. No procedure changes a replication factor, gives up a rack,
+/// fills a disk, or moves without a throttle. A partition that is being moved lists its old and its new
+/// replicas, and that sum is no factor.
 /// </summary>
 internal sealed class MovesKeepCounts(Cluster cluster) : IStepWatcher
 {
     private readonly HashSet<(TopicPartition Partition, int Count)> _factors = [];    // of the whole run
     private readonly List<(TopicPartition Partition, IReadOnlyList<int> Replicas)> _wrongPlans = [];
+    private readonly HashSet<(TopicPartition Partition, int Broker)> _unbegun = [];
     private Offset _seenEnd;
+
+    /// <summary>The broker whose disks have been almost full since before the procedure.</summary>
+    public int? TightBroker { get; set; }
 
     public void OnStepDone(World world, NodeId node)
     {
@@ -51,14 +56,33 @@ internal sealed class MovesKeepCounts(Cluster cluster) : IStepWatcher
         }
         var isOnlyMover = cluster.Plan.Topics.Any(it => it.Name == partition.Topic)
             && !cluster.Plan.Clients.Any(static it => it is ReassignerPlan or ClusterAdminPlan);
-        if (isOnlyMover
-            && cluster.NewestMetadata.Topic(partition.Topic)?.Partitions[partition.Partition] is { } present
-            && RackCount(replicas) < RackCount(present.Replicas.Except(present.AddingReplicas)))
+        if (!isOnlyMover
+            || cluster.NewestMetadata.Topic(partition.Topic)?.Partitions[partition.Partition] is not { } present)
         {
-            var words = $"a procedure plans the replicas {string.Join(',', replicas)} for {partition}, "
-                + "which span fewer racks than it has";
-            cluster.World.Fail(new BrokenPromise(StopsKeepPromises.PromiseId, words), NodeId.None);
+            return;
         }
+        var (added, plan) = (replicas.Except(present.Replicas).ToList(), string.Join(',', replicas));
+        _unbegun.UnionWith(added.Select(broker => (partition, broker)));
+        if (RackCount(replicas) < RackCount(present.Replicas.Except(present.AddingReplicas)))
+        {
+            Fail($"plans the replicas {plan} for {partition}, which span fewer racks than it has");
+        }
+        else if (TightBroker is { } tight && added.Contains(tight))
+        {
+            Fail($"plans the replicas {plan} for {partition}, although broker {tight} has no room");
+        }
+    }
+
+    private void Fail(string words) =>
+        cluster.World.Fail(new BrokenPromise(StopsKeepPromises.PromiseId, $"a procedure {words}"), NodeId.None);
+
+    private bool IsThrottled(TopicPartition name, int receiver)
+    {
+        var image = cluster.NewestMetadata;
+        var list = image.Configs(ConfigResource.OfTopic(name.Topic)).Find("follower.replication.throttled.replicas");
+        return list?.Split(',').Any(it => it == "*" || it == $"{name.Partition}:{receiver}") == true
+            && image.Configs(new ConfigResource(ConfigResourceType.Broker, $"{receiver}"))
+                .Find("follower.replication.throttled.rate") is not null;
     }
 
     private int RackCount(IEnumerable<int> brokers) => brokers
@@ -72,9 +96,14 @@ internal sealed class MovesKeepCounts(Cluster cluster) : IStepWatcher
             && !_factors.Contains((name, target.Count))
             && !cluster.Oracles.RequestedMoves.Exists(IsTarget))
         {
-            var words = $"a procedure gives {name} the replicas {string.Join(',', target)}, "
-                + "which is another number than it had";
-            cluster.World.Fail(new BrokenPromise(StopsKeepPromises.PromiseId, words), NodeId.None);
+            Fail($"gives {name} the replicas {string.Join(',', target)}, which is another number than it had");
+        }
+        foreach (var receiver in partition.AddingReplicas.Where(it => _unbegun.Remove((name, it))))
+        {
+            if (cluster.Plan.Faults.Count == 0 && !IsThrottled(name, receiver))
+            {
+                Fail($"moves {name} to broker {receiver} without a throttle");
+            }
         }
         _factors.Add((name, target.Count));
 

@@ -14,7 +14,7 @@ internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan)
     private const long HangMs = 5_000;
 
     private readonly SortedSet<int> _started = [];
-    private int _commandCount;
+    private readonly HashSet<(NodeAction Action, int Node)> _done = [];    // in the present task
     private (IShard Shard, MaintenanceTask Task, Instant At) _attempt;
     private (int Node, Instant At, StopVerdict? Verdict) _check;
 
@@ -27,12 +27,20 @@ internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan)
     /// <summary>The judge of the latest attempt.</summary>
     public ExitsAreKnown? Exit { get; private set; }
 
+    public int CommandCount { get; private set; }
+
     private World World => stage.World;
 
     public bool HasStarted(int node) => _started.Contains(node);
 
+    public bool HasDone(NodeAction action, int node) => _done.Contains((action, node));
+
     public void OnAttempt(IShard shard, MaintenanceTask task)
     {
+        if (!ReferenceEquals(task, _attempt.Task))
+        {
+            _done.Clear();
+        }
         _attempt = (shard, task, World.Now);
         Exit = new(stage, task);
     }
@@ -50,7 +58,7 @@ internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan)
 
     public EngineOp<string?> Run(NodeAction action, int node, long? limitMs)
     {
-        var number = ++_commandCount;
+        var number = ++CommandCount;
         var effect = plan.CommandFaults.FirstOrDefault(it => it.Number == number)?.Effect;
         Exit!.OnCommand(action, node);
         if (effect is not null)
@@ -100,6 +108,7 @@ internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan)
 
     private void OnBeginning(NodeAction action, int node)
     {
+        _done.Add((action, node));
         if (action == NodeAction.Stop)
         {
             JudgeStop(node);

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
-using Testbed.Maintenance.Procedures;
 using Testbed.Maintenance.Queries;
 using Testbed.Maintenance.Stops;
 using Testbed.Models.Histories;
@@ -32,36 +31,8 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
     /// <param name="isRefused">True if the procedure has said that nothing is left to do.</param>
     public void OnComplete(MaintainerProgram owner, MaintenanceTask task, bool isRefused)
     {
-        var node = task.Nodes[0];
-        World.Trace.Mark(new NodeId(node), $"procedure-{task.Name}");
-        var isVoter = stage.Stops.Voters().Contains(node);
-        var rest = task.Procedure switch
-        {
-            MaintenanceKind.Remove when cluster.NewestMetadata.Broker(new NodeId(node)) is not null =>
-                "it is still registered",
-            MaintenanceKind.Remove when isRefused && IsUnfinished(node) =>
-                "it refuses to continue its own work",
-            MaintenanceKind.Remove when isVoter => "it is still a voter",
-            MaintenanceKind.Remove when Replicas(node).Any() => "it still has replicas",
-            MaintenanceKind.Remove when !stage.Machines.IsStopped(node) => "it still runs",
-            MaintenanceKind.Drain or MaintenanceKind.Add or MaintenanceKind.Remove
-                when HasCalmSettings(owner) && stage.Throttles.Changed() is { } throttle =>
-                $"it has not put back {throttle}",
-            MaintenanceKind.Drain when HasCalmSettings(owner) && IsOpen(node) => "it may get new replicas",
-            MaintenanceKind.Add when HasCalmSettings(owner) && CordonOf(node) == "*" =>
-                "it is still cordoned",
-            MaintenanceKind.Add when owner.Shell.DeadNode == node => "it has not started it",
-            MaintenanceKind.Add or MaintenanceKind.ReplaceDisk when stage.ListenerOf(node) is not null
-                && !isVoter => "it is no voter",
-            MaintenanceKind.Restart or MaintenanceKind.Downgrade
-                when !task.Nodes.All(owner.Shell.HasStarted) => "it has left one out",
-            MaintenanceKind.Restore when !owner.WasWarned && !owner.Shell.Exit!.IsDownConfirmed =>
-                "no disk has changed",
-            _ when task.StopsAll && !stage.Machines.HasWholeCopy
-                && !(owner.WasWarned && task.Nodes.Count < cluster.Machines.Count) =>
-                "its copies are not of one moment",
-            _ => null,
-        };
+        World.Trace.Mark(new NodeId(task.Nodes[0]), $"procedure-{task.Name}");
+        var rest = new ProcedureResults(stage, cluster, owner).Rest(task, isRefused);
         if (World.Promises.Judges(PromiseId, Excuse.None) && rest is not null)
         {
             Fail(task, $"has ended, but {rest}");
@@ -94,18 +65,20 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
         return false;
     }
 
-    /// <summary>
-    /// Whether no other client changes settings, and no broker that is down keeps old ones.
-    /// </summary>
-    private bool HasCalmSettings(MaintainerProgram owner) =>
-        cluster.Plan.Faults.Count == 0 && owner.Shell.Stopped.Count == 0 && !stage.HasSeveralOperators
-        && !cluster.Plan.Clients.Any(static it => it is ClusterAdminPlan or ReassignerPlan);
-
-    private string? CordonOf(int node) => cluster.NewestMetadata
-        .Configs(new ConfigResource(ConfigResourceType.Broker, $"{node}")).Find("cordoned.log.dirs");
-
-    private bool IsOpen(int node) => cluster.Brokers.Contains(node) && CordonOf(node) != "*"
-        && MetadataVersions.LevelOf(cluster.NewestMetadata) >= MetadataVersions.WithCordons;
+    /// <summary>Returns the check that a dry run, which begins now, has changed nothing.</summary>
+    public Action OnDryRun(MaintainerProgram owner, MaintenanceTask task)
+    {
+        var results = new ProcedureResults(stage, cluster, owner);
+        var (before, commandCount) = (results.Shape(), owner.Shell.CommandCount);
+        return () =>
+        {
+            if (owner.Shell.CommandCount > commandCount
+                || (results.IsAlone && !before.SequenceEqual(results.Shape())))
+            {
+                Fail(task, "changes the cluster in a dry run");
+            }
+        };
+    }
 
     /// <summary>Whether no other broker is in a rack that the partition lacks without the node.</summary>
     private bool NeedsRackOf(int node, PartitionImage partition)
@@ -114,13 +87,6 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
         var kept = brokers.Where(it => partition.Replicas.Contains(it.Id.Value)).Select(static it => it.Rack);
         return cluster.NewestMetadata.Broker(new NodeId(node))?.Rack is { } rack && !kept.Contains(rack)
             && brokers.TrueForAll(it => kept.Contains(it.Rack));
-    }
-
-    private bool IsUnfinished(int node)
-    {
-        var note = $" {RemoveProcedure.Name} {node} {ClaimStep.Stopping}";
-        return cluster.NewestMetadata.Quotas.Keys
-            .Any(it => it.ClientId?.EndsWith(note, StringComparison.Ordinal) == true);
     }
 
     /// <summary>Whether the quorum or a partition cannot work without a dead node.</summary>
@@ -143,6 +109,7 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
             StopCause.TooFewBrokers =>
                 brokerCount == 0 || partitions.Any(it => it.Replicas.Count > brokerCount),
             StopCause.LosesRack => Replicas(node).Any(it => NeedsRackOf(node, it)),
+            StopCause.NoRoom => cluster.Machines.Exists(it => it.Node.Id.Value != node && it.LacksSpace),
             StopCause.TooFewVoters => voters.Contains(node) && voters.Count < 3,
             StopCause.StaticQuorum => voters.Contains(node) && stage.ListenerOf(node) is null,
             StopCause.NotRestored => task.Procedure == MaintenanceKind.Restore,

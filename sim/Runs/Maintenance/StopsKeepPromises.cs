@@ -28,6 +28,7 @@ internal sealed class StopsKeepPromises(Cluster cluster, OperatedMachines machin
 
     private readonly SortedDictionary<int, Instant> _ranAt = [];
     private readonly SortedDictionary<int, SortedDictionary<TopicPartition, Instant>> _inSyncAt = [];
+    private readonly SortedDictionary<int, Instant> _stoppedAt = [];
     private readonly Dictionary<Uuid, Instant> _createdAt = [];    // by topic id
     private readonly SortedDictionary<(string Topic, int MinIsr), Instant> _minIsrAt =
         new(TextOrder.Before<int>());
@@ -75,6 +76,21 @@ internal sealed class StopsKeepPromises(Cluster cluster, OperatedMachines machin
         }
         _ranAt.Remove(node);
         _inSyncAt.Remove(node);
+        _stoppedAt[node] = World.Now;
+    }
+
+    /// <summary>Names a replica of the node that has not been in sync since its stop.</summary>
+    public string? LagOf(int node)
+    {
+        Look();
+        var lagging =
+            from it in cluster.NewestMetadata.PartitionsOn(new NodeId(node))
+            let name = new TopicPartition(it.Topic.Name, it.Partition.Index)
+            where _createdAt[it.Topic.Id] < _stoppedAt.GetValueOrDefault(node)
+                && cluster.Plan.Faults.Count == 0 && !it.Partition.AddingReplicas.Contains(node)
+                && _inSyncAt.GetValueOrDefault(node)?.ContainsKey(name) == false
+            select $"its replica of {name} is not in sync";
+        return machines.IsStopped(node) ? null : lagging.FirstOrDefault();
     }
 
     /// <summary>Call before a procedure stops a node that it will start again.</summary>
@@ -140,7 +156,7 @@ internal sealed class StopsKeepPromises(Cluster cluster, OperatedMachines machin
         return harmed.FirstOrDefault();
     }
 
-    private int MinIsrOf(TopicImage topic)
+    public int MinIsrOf(TopicImage topic)
     {
         const string Setting = "min.insync.replicas";
         var image = cluster.NewestMetadata;

@@ -88,8 +88,8 @@ internal static class BrokerDecisions
         var isCopy =
             step.Before.Brokers.Any(it => it != known && it.Directories.Any(request.LogDirs.Contains));
         step.Require(
-            response.EndangeredPartition.Length == 0 || request.StoredBrokerEpoch < known?.Epoch,
-            "only directories of an earlier broker epoch are outdated");
+            response.OtherEpoch < 0 || request.StoredBrokerEpoch != known?.Epoch,
+            "directories of the registered broker epoch are not from another moment");
         if (!step.Expect(
             error,
             (request.ClusterId.Length == 0, ErrorCode.InconsistentClusterId),

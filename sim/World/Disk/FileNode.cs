@@ -41,7 +41,10 @@ internal sealed class FileNode(long id) : DiskNode(id)
     /// <summary>The time of the last write, by the node's wall clock.</summary>
     public long ModifiedMs { get; set; }
 
-    /// <summary>The time of the last write by the world's clock, which never goes back.</summary>
+    /// <summary>
+    /// The time of the last write by the world's clock, which never goes back. The replay of a journal does not
+    /// count, because it also reaches the files of a replica that is no longer used.
+    /// </summary>
     internal Instant WrittenAt { get; set; }
 
     /// <summary>

@@ -146,6 +146,8 @@ internal sealed class ShardDisk(SimShard shard, SimDisk disk) : IDisk
 
     public EngineOp<string> FilesId() => Tell($"copy {disk.Copies}");
 
+    public EngineOp<string> CreationId() => Tell($"unpacked {disk.UnpackCount}");
+
     public IKeptNumber Keep(string name) => disk.Kept.Keep(shard, name);
 
     public EngineOp<DiskSpace> Space() => Tell(disk.Space());

@@ -76,6 +76,9 @@ public sealed class SimDisk
     /// <summary>How often the log directory was replaced by a copy on the same volume.</summary>
     public int Copies { get; private set; }
 
+    /// <summary>How often all files were created anew, as from an archive.</summary>
+    internal int UnpackCount { get; set; }
+
     /// <summary>
     /// Named numbers, such as log end offsets, that a process leaves in the page cache for the next start.
     /// </summary>
@@ -252,7 +255,7 @@ public sealed class SimDisk
     /// <summary>Fills an empty disk with the snapshot of another, before the node's first work.</summary>
     internal void Restore(SortedDictionary<string, byte[]> snapshot)
     {
-        Copies = int.MaxValue / 2;    // no other disk has files with this id
+        Copies = (int.MaxValue / 2) + UnpackCount++;    // no other disk has files with this id
         foreach (var (path, bytes) in snapshot)
         {
             Tree.Put(Tree.MakeDirectory(DiskTree.ParentOf(path), _world.Now), DiskTree.NameOf(path), bytes);

@@ -43,7 +43,11 @@ internal sealed class WriteOperation : PlainOperation
         {
             return IoStatus.Failed;    // an earlier write that the caller did not await has failed
         }
-        (_file.Node.ModifiedMs, _file.Node.WrittenAt) = (Shard.WallMs, Disk.Now);
+        _file.Node.ModifiedMs = Shard.WallMs;
+        if (_file.Node.Copies is [] || Request.Offset >= _file.Node.RecoverableLength)
+        {
+            _file.Node.WrittenAt = Disk.Now;
+        }
         var offset = Request.Offset;
         if (Fault.LandsAtMillionth is { } millionth)
         {

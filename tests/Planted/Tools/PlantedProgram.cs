@@ -81,13 +81,18 @@ internal static class PlantedProgram
             Description = "The finds that end the search for a bug. One says little about the rate.",
             DefaultValueFactory = static _ => 3,
         };
+        var seeds = new Option<ulong>("--seeds")
+        {
+            Description = "The number of seeds that ends the search for a bug.",
+            DefaultValueFactory = static _ => ulong.MaxValue,
+        };
         var command = new Command("finds", "Prints the first seeds of the default sweep that find each bug.")
         {
-            names, seconds, count,
+            names, seconds, count, seeds,
         };
         command.SetAction(parsed => SweepFinds.Measure(
             Named(parsed.GetValue(names)!), TimeSpan.FromSeconds(parsed.GetValue(seconds)),
-            parsed.GetValue(count), output));
+            (parsed.GetValue(count), parsed.GetValue(seeds)), output));
         return command;
     }
 

@@ -42,6 +42,18 @@ public sealed class StoredLogLocationTests
     }
 
     [Fact]
+    public void The_replay_of_a_journal_does_not_revive_a_former_replica()
+    {
+        Make(disk: 1, topicId: "old");
+        var former = (FileNode)_world.Node(Bench.Id).Disks[0].Tree.Find(Segment)!;
+        former.Copies.Add((0, "more records"u8.ToArray()));
+
+        Write(disk: 0, Segment, "more records");
+
+        Assert.Equal("two", Found);
+    }
+
+    [Fact]
     public void After_an_interrupted_move_the_copy_that_is_written_counts()
     {
         Make(disk: 1, topicId: "old");

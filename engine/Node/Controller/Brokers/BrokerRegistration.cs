@@ -30,12 +30,12 @@ internal static class BrokerRegistration
                 HeartbeatCount = sessions.Of(known!).HeartbeatCount,
             };
         }
-        if (EndangeredPartition(draft.Image, sessions, request) is { } endangered)
+        if (known is not null && IsOfOtherMoment(known, sessions, request))
         {
             return new BrokerRegistrationResponse
             {
                 ErrorCode = ErrorCode.DuplicateBrokerRegistration,
-                EndangeredPartition = endangered,
+                OtherEpoch = known.Epoch,
             };
         }
         if (MayBeInClone(draft.Image, sessions, request))
@@ -115,30 +115,19 @@ internal static class BrokerRegistration
     }
 
     /// <summary>
-    /// Returns a partition that would lose records to an outdated copy of the broker's disks, or null. If no
-    /// other replica is eligible, the copy may lead, and the partition would return to the time of the copy.
+    /// True if the broker has run since its directories were saved, or has run in a time that the metadata
+    /// lacks. One of the two was then restored without the other. Older directories could turn a partition
+    /// back, and newer metadata could delete the topic that a restore was to bring back.
     /// </summary>
-    private static string? EndangeredPartition(
-        MetadataImage image, BrokerSessions sessions, BrokerRegistrationRequest request)
+    private static bool IsOfOtherMoment(
+        BrokerImage known, BrokerSessions sessions, BrokerRegistrationRequest request)
     {
-        if (image.Broker(new NodeId(request.BrokerId)) is not { } known
-            || known.IncarnationId == request.IncarnationId
-            || request.StoredBrokerEpoch < 0
-            || request.StoredBrokerEpoch >= known.Epoch
-            || request.StoredBrokerEpoch == sessions.Of(known).Follows
-            || request.StoredBrokerEpoch == known.CopiedAtEpoch
-            || !known.Directories.Intersect(request.LogDirs).Any())
-        {
-            return null;
-        }
-        foreach (var (topic, partition) in image.PartitionsOn(known.Id))
-        {
-            if (partition.Isr.Concat(partition.Elr).All(it => it == request.BrokerId))
-            {
-                return $"{topic.Name}-{partition.Index}";
-            }
-        }
-        return null;
+        var stored = request.StoredBrokerEpoch;
+        var isOlder = stored >= 0 && stored < known.Epoch
+            && stored != sessions.Of(known).Follows && stored != known.CopiedAtEpoch;
+        var isNewer = long.Max(stored, request.PreviousBrokerEpoch) > known.Epoch;
+        return (isOlder || isNewer) && known.IncarnationId != request.IncarnationId
+            && known.Directories.Intersect(request.LogDirs).Any();
     }
 
     /// <summary>

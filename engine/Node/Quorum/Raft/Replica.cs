@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Log;
 
 namespace Testbed.Node.Quorum;
 
@@ -12,6 +13,7 @@ internal sealed class Replica(
     ReplicaSettings settings, ElectionState state, LogOutline log, VoterHistory voters, Prng random)
 {
     private readonly List<RaftEffect> _effects = [];
+    private readonly EpochStart _endAtStart = log.Last;
 
     public ReplicaKey Key => settings.Key;
 
@@ -33,6 +35,16 @@ internal sealed class Replica(
     /// It starts at the log start, because a snapshot of committed records covers everything below.
     /// </summary>
     public Offset HighWatermark { get; private set; } = log.Start;
+
+    /// <summary>Every valid leader has the records below this offset.</summary>
+    public Offset KnownCommitted =>
+        Offset.Max(Offset.Max(HighWatermark, Log.Snapshot.End), settings.CommittedBefore);
+
+    /// <summary>The epoch in which this replica would stand for election.</summary>
+    public LeaderEpoch NextEpoch =>
+        Log.Last == _endAtStart && settings.FirstElection > State.Epoch
+            ? settings.FirstElection
+            : new(State.Epoch.Value + 1);
 
     public bool IsVoter => Voters.Latest.Has(Key);
 

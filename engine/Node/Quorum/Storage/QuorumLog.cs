@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 
@@ -34,6 +35,9 @@ internal sealed class QuorumLog
     public Offset End => _log.EndOffset;
 
     public Offset WrittenEnd => _log.WrittenEnd;
+
+    /// <summary>The time of the last record in Unix milliseconds; null if there is none.</summary>
+    public long? LastMs => _log.Store.Segments.LastOrDefault(static it => it.SizeBytes > 0)?.MaxTimestampMs;
 
     public WriteWaits Waits => _log.LogDir.Waits;
 

@@ -11,9 +11,6 @@ namespace Testbed.Node.Quorum;
 /// </summary>
 internal sealed class Follower(Replica replica, Roles roles) : Role
 {
-    public const string LeaderLostRecords =
-        "the leader of the quorum lacks committed metadata that this node has; check the disks of the voters";
-
     private Instant _leaderLostAt = replica.After(replica.Timeouts.FetchMs, replica.Timeouts.FetchMs / 4);
     private QuorumCall? _inFlight;             // the request in flight, if any
     private Instant _askAt = replica.Now;      // next send; also the in-flight request's timeout
@@ -143,7 +140,7 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
         }
         if (response.Snapshot is { } snapshot)
         {
-            _download = new SnapshotDownload(snapshot, 0);
+            _download = Keeps(snapshot.End) ? new SnapshotDownload(snapshot, 0) : null;
             return;
         }
         // Accept the high watermark only now that the log is known to match the leader's.
@@ -191,18 +188,29 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
         replica.Do(new Ask(_inFlight));
     }
 
-    /// <summary>
-    /// Truncates the diverging end of the log. Every valid leader has all committed records, so the node
-    /// stops rather than truncate below the high watermark (KAFKA-12460).
-    /// </summary>
+    /// <summary>Truncates the diverging end of the log.</summary>
     private void Truncate(EpochStart leaderEnd)
     {
         var end = replica.Log.Epochs.TruncationPoint(leaderEnd, replica.HighWatermark, replica.Log.End);
-        if (end < replica.HighWatermark)
+        if (Keeps(end))
         {
-            throw new InvariantException(LeaderLostRecords);
+            replica.Truncate(end);
         }
-        replica.Truncate(end);
+    }
+
+    /// <summary>
+    /// Whether a log that agrees with the leader's up to this offset keeps the committed records. Every valid
+    /// leader has them, so the node stops rather than give one up (KAFKA-12460).
+    /// </summary>
+    private bool Keeps(Offset end)
+    {
+        if (end >= replica.KnownCommitted)
+        {
+            return true;
+        }
+        replica.Do(new RefuseLeader(replica.State.Leader));
+        _askAt = Instant.Never;
+        return false;
     }
 }
 

@@ -121,7 +121,7 @@ internal sealed class Roles
     /// </summary>
     public void BecomeCandidate()
     {
-        var epoch = new LeaderEpoch(_replica.State.Epoch.Value + 1);
+        var epoch = _replica.NextEpoch;
         _replica.Remember(_replica.State.WithNothingLost().InEpoch(epoch).VotingFor(_replica.Key));
         Campaign(isPreVote: false);
     }

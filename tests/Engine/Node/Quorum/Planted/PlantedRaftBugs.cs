@@ -34,7 +34,7 @@ internal static class PlantedRaftBugs
             ("_voters.Length / 2 + 1", "(_voters.Length + 1) / 2"),
         ]),
         new("a restarted candidate goes on in its epoch", [
-            ("var epoch = new LeaderEpoch(_replica.State.Epoch.Value + 1);", ""),
+            ("var epoch = _replica.NextEpoch;", ""),
             ("_replica.Remember("
                 + "_replica.State.WithNothingLost().InEpoch(epoch).VotingFor(_replica.Key));",
                 """

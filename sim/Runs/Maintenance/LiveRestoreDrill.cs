@@ -1,0 +1,197 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Maintenance.Backups;
+using Testbed.Maintenance.Queries;
+using Testbed.Node.Boot;
+using Testbed.Node.Controller;
+using Testbed.Node.Serving;
+using Testbed.Node.Settings;
+using Testbed.Sim.Formats;
+
+namespace Testbed.Sim.Runs;
+
+/// <summary>
+/// Checks promise V14 for the backup of a running cluster. It restores the backup on any number of brokers,
+/// with power cuts during and after that. The new cluster must be healthy, and have the backup's logs and the
+/// original's metadata.
+/// </summary>
+internal sealed class LiveRestoreDrill : IOracle
+{
+    public const string PromiseId = "V14";
+
+    private readonly SavedBackup _backup;
+    private readonly Prng _random;
+    private readonly RestoredCluster _restored;
+    private readonly DrillCluster _drill;
+    private readonly Dictionary<(int Node, TopicPartition Partition), LogOpened> _opened = [];
+
+    public LiveRestoreDrill(World world, SavedBackup backup)
+    {
+        (_backup, _random) = (backup, world.Stream("live-restore"));
+        int[] brokers = [.. Enumerable.Range(1, 1 + _random.Below(4))];
+        var racks = new SortedDictionary<int, string?>(brokers.ToDictionary(static it => it, _ => (string?)null));
+        _restored = new(backup.Manifest, backup.Bucket.Objects[backup.Manifest.Metadata.Key], racks);
+        _drill = new(world, _restored.Id, brokers.Length >= 3 ? brokers[..3] : [1], brokers);
+        _drill.World.Store.Bucket.ReplaceWith(backup.Bucket);
+        _drill.World.Trace.AddOracle(this);
+    }
+
+    AppendEvents IOracle.Reads => AppendEvents.None;
+
+    /// <summary>Returns what is wrong, or null.</summary>
+    public string? Run()
+    {
+        var flaw = _drill.Nodes.Select(node => Restore(node) ?? FlawOfFiles(node)).OfType<string>().FirstOrDefault()
+            ?? Start() ?? FlawOfLogs() ?? FlawOfMetadata(_drill.Running(1)!.Metadata.Image);
+        return _drill.World.Violation?.Promise.Words ?? flaw;
+    }
+
+    public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
+    {
+        if (happened is LogOpened opened)
+        {
+            _opened.TryAdd((node.Value, opened.Partition), opened);
+        }
+    }
+
+    /// <summary>The facts that a restore keeps, and those that belong to the former machines.</summary>
+    private static ILookup<bool, string> FactsOf(MetadataImage image, int brokerCount)
+    {
+        var configs =
+            from resource in image.AllConfigs
+            from it in resource.Value
+            let isKept = resource.Key.Type switch
+            {
+                ConfigResourceType.Broker => resource.Key.Name == "",
+                ConfigResourceType.Topic => resource.Key != StoreLedger.Resource
+                    && resource.Key != TieredTopics.Resource && it.Key != "remote.storage.enable"
+                    && !it.Key.EndsWith(".throttled.replicas", StringComparison.Ordinal),
+                _ => true,
+            }
+            select (isKept, $"{it.Key}={it.Value} of {resource.Key.Type} {resource.Key.Name}");
+        var quotas =
+            from entity in image.Quotas
+            from it in entity.Value
+            select (entity.Key.ClientId?.StartsWith("testbed-", StringComparison.Ordinal) != true,
+                $"the quota {it.Key} of {entity.Key}");
+        var partitions =
+            from topic in image.Topics
+            from it in topic.Partitions
+            let count = int.Min(brokerCount, it.Replicas.Except(it.AddingReplicas).Count())
+            select $"{topic.Name}-{it.Index} of topic {topic.Id} with {count} replicas";
+        var others = image.Security.AccessControlEntries.Keys.Select(static it => $"the ACL {it}")
+            .Concat(image.Security.ScramCredentials.Keys.Select(static it => $"the credential {it}"))
+            .Concat(image.Security.DelegationTokens.Keys.Select(static it => $"the token {it}"))
+            .Concat(image.Features.Where(static it => it.Key is not (Features.TieredStorage or Features.KraftVersion))
+                .Select(static it => $"the level {it}"));
+        return partitions.Concat(others).Select(static it => (true, it)).Concat(configs).Concat(quotas)
+            .ToLookup(static it => it.Item1, static it => it.Item2);
+    }
+
+    /// <summary>Does what `testbed format --from-backup` does, and may interrupt a first attempt.</summary>
+    private string? Restore(int node)
+    {
+        string? result = null;
+        _drill.Tool = async (shard, settings) => result = await Format(shard, settings) ?? "";
+        _drill.Start(node);
+        if (_random.Chance(1, 2))
+        {
+            _drill.World.RunWhile(() => result is null, _drill.World.Now.PlusMs(1 << _random.Below(9)));
+            _drill.End(node, CrashKind.PowerCut);
+            if (result is null)
+            {
+                _drill.Start(node);
+            }
+        }
+        _drill.Until(() => result is not null);
+        _drill.End(node, CrashKind.PowerCut);
+        return result == "" ? null : $"fails on node {node}: {result ?? "it does not end"}";
+    }
+
+    private async EngineTask<string?> Format(IShard shard, NodeSettings settings)
+    {
+        var replicas = new ReplicaRestore(_restored, settings.NodeId.Value);
+        var store = _drill.World.Store.Connect(_drill.Machine(settings.NodeId.Value).Shard!);
+        var options = new NodeFormatOptions { FirstRecords = _restored.Records(), IgnoresFormatted = true };
+        try
+        {
+            await replicas.Begin(shard.Disks);
+            if (await NodeFormat.Run(shard, settings, options) is { } refusal)
+            {
+                return refusal;
+            }
+            await replicas.Run(new BackupStore(shard, store), shard.Disks);
+            return null;
+        }
+        catch (MaintenanceException error)
+        {
+            return error.Message;
+        }
+    }
+
+    private string? FlawOfFiles(int node)
+    {
+        var files = _drill.Machine(node).Disks.SelectMany(static it => it.Snapshot())
+            .Where(static it => it.Key.EndsWith(SegmentNames.Suffix, StringComparison.Ordinal))
+            .ToLookup(static it => DiskTree.ParentOf(it.Key), static it => it.Value, StringComparer.Ordinal);
+        return _restored.PartitionsOf(node)
+            .Where(saved => !files[$"{saved.Name}"].SelectMany(_backup.Read).Select(static it => it.Header)
+                .SequenceEqual(_backup.BatchesOf(saved).Select(static it => it.Header)))
+            .Select(saved => $"gives node {node} other batches of {saved.Name} than the backup has")
+            .FirstOrDefault();
+    }
+
+    /// <summary>The original's settings may block dead letters or compaction.</summary>
+    private string? Start()
+    {
+        _drill.Tool = null;
+        _drill.Nodes.ForEach(_drill.Start);
+        return _drill.AwaitHealth(static it => it.Kind is not (NodeTrouble.DeadLettersBlocked or NodeTrouble.TaskStopped))
+            is { } problem
+            ? $"does not become healthy: {problem}"
+            : null;
+    }
+
+    private string? FlawOfLogs()
+    {
+        var image = _drill.Running(1)!.Metadata.Image;
+        foreach (var saved in _backup.Manifest.Partitions)
+        {
+            if (image.Topic(saved.TopicId)?.Partitions[saved.Name.Partition] is not { } partition)
+            {
+                return $"lacks {saved.Name}";
+            }
+            if (_backup.BatchesOf(saved).Exists(it => it.Header.Epoch >= partition.LeaderEpoch.Value))
+            {
+                return $"uses the leader epoch {partition.LeaderEpoch} of {saved.Name} again";
+            }
+            foreach (var node in partition.Replicas.Where(it => _restored.PartitionsOf(it).Contains(saved)))
+            {
+                var log = _opened.GetValueOrDefault((node, saved.Name));
+                if ((log.StartOffset.Value, log.EndOffset.Value) != (saved.Start, saved.End))
+                {
+                    return $"has {saved.Name} from {log.StartOffset} to {log.EndOffset} on node {node}, and "
+                        + $"not from {saved.Start} to {saved.End}";
+                }
+            }
+        }
+        return null;
+    }
+
+    /// <summary>A fact that has changed during the backup may be in either state.</summary>
+    private string? FlawOfMetadata(MetadataImage image)
+    {
+        var count = _drill.Nodes.Count;
+        var (before, after) = (FactsOf(_backup.Before, count), FactsOf(_backup.After, count));
+        var founded = new MetadataImage();
+        _restored.Records().ForEach(it => MetadataReplay.Apply(founded, it));
+        var facts = FactsOf(founded, count);
+        return image.NextProducerId < _backup.Before.NextProducerId
+            ? "gives out producer ids again"
+            : before[true].Intersect(after[true]).Except(facts[true]).Select(static it => $"lacks {it}")
+                .Concat(facts[false].Select(static it => $"keeps {it}")).FirstOrDefault();
+    }
+}

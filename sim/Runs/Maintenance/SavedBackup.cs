@@ -1,0 +1,30 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Maintenance.Backups;
+using Testbed.Node.Controller;
+using Testbed.Sim.Oracles;
+
+namespace Testbed.Sim.Runs;
+
+/// <summary>A backup of a running cluster, with an independent reading of its objects.</summary>
+/// <param name="Manifest">The backup.</param>
+/// <param name="Bucket">The objects of its store.</param>
+/// <param name="Before">The cluster's metadata when the backup began.</param>
+/// <param name="After">The cluster's metadata when it ended.</param>
+internal sealed record SavedBackup(
+    BackupManifest Manifest, SimBucket Bucket, MetadataImage Before, MetadataImage After)
+{
+    private readonly BufferPool _buffers = new(0, poison: false);
+
+    public List<DiskBatch> BatchesOf(SavedPartition saved) =>
+        [.. saved.Objects.SelectMany(it => Read(Bucket.Objects[it.Key]))];
+
+    /// <summary>Reads the batches of a segment's file.</summary>
+    public List<DiskBatch> Read(byte[] bytes)
+    {
+        var file = new FileNode(0);
+        file.Write(0, bytes);
+        return new DiskSegment(Offset.Zero, file, _buffers).ReadOn().Batches;
+    }
+}
