@@ -31,20 +31,6 @@ internal sealed record MaintainerPlan : OperatorPlan
     /// <summary>If true, the command that stops a node fails for one that it has already stopped.</summary>
     public bool StopsOnlyOnce { get; init; }
 
-    /// <summary>
-    /// If true, the node of the first task dies just before it, and only the operator starts it.
-    /// </summary>
-    public bool FindsNodeDead { get; init; }
-
-    /// <summary>If true, only the node of the first task has an intact copy of one batch.</summary>
-    public bool FindsCopiesRotten { get; init; }
-
-    /// <summary>If true, one broker other than the node of the first task has almost no free space.</summary>
-    public bool FindsDiskTight { get; init; }
-
-    /// <summary>If true, a forgotten run has left its note that it has replaced that node's disk.</summary>
-    public bool FindsOldNote { get; init; }
-
     /// <summary>If true, the operator first tries each task with --dry-run.</summary>
     public bool TriesDryRun { get; init; }
 
@@ -92,6 +78,9 @@ internal enum CommandEffect
 /// <summary>One procedure, and the nodes for which it runs.</summary>
 internal sealed record MaintenanceTask(MaintenanceKind Procedure, IReadOnlyList<int> Nodes)
 {
+    /// <summary>The state in which the task begins; null for a sound cluster.</summary>
+    public Danger? Danger { get; init; }
+
     internal string Name => JsonNamingPolicy.KebabCaseLower.ConvertName($"{Procedure}");
 
     internal bool HasOneNode => Procedure

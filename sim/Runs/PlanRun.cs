@@ -199,7 +199,9 @@ public sealed class PlanRun : IPlanRun
         {
             return healedAt;
         }
-        Await(_maintenance.Unfinished, () => healedAt.PlusMs(ConvergencesMax * _plan.ConvergeMs));
+        Await(
+            _maintenance.Unfinished,
+            () => Instant.Max(healedAt, _maintenance.TaskEndedAt).PlusMs(ConvergencesMax * _plan.ConvergeMs));
         return World.Now;
     }
 

@@ -11,21 +11,18 @@ namespace Testbed.Sim.Plans;
 internal static class MaintenanceDraw
 {
     public const int BrokersMin = 3;
+    public const int FirstMaintainer = 620;
+    public const long FormedMs = 2_500;
 
-    private const int FirstMaintainer = 620;
     private const int Reassigner = 623;
     private const int BlockFault = 6_200_000;
-    private const long FormedMs = 2_500;
-
-    /// <summary>By this time, no broker trusts the bytes that clients have written or read.</summary>
-    private const long UntrustedMs = 40_000;
 
     public static RequiredMark[] Marks =>
     [
-        new("procedure-restart", 500), new("procedure-drain", 5_000), new("procedure-remove", 3_000),
-        new("procedure-add", 1_000), new("procedure-replace-disk", 5_000), new("procedure-killed", 500),
-        new("procedure-continued", 5_000), new("procedure-stopped", 500), new("procedure-backup", 9_000),
-        new("procedure-restore", 9_000), new("procedure-downgrade", 9_000),
+        new("procedure-restart", 500), new("procedure-drain", 500), new("procedure-remove", 1_000),
+        new("procedure-add", 500), new("procedure-replace-disk", 500), new("procedure-killed", 500),
+        new("procedure-continued", 5_000), new("procedure-stopped", 500), new("procedure-backup", 500),
+        new("procedure-restore", 1_000), new("procedure-downgrade", 9_000),
         new("fault.blocked-restart", 1_000), new("command-failed", 1_000), new("disks-restored", 1_000),
     ];
 
@@ -43,7 +40,8 @@ internal static class MaintenanceDraw
         var first = Maintainer(plan, random, FirstMaintainer, TasksOf(plan, random));
         var task = first.Tasks[0];
         var mayFindDead = task.HasOneNode || task.Procedure == MaintenanceKind.Backup;
-        List<ClientPlan> added = [first with { FindsNodeDead = mayFindDead && random.Chance(1, 3) }];
+        var danger = mayFindDead && random.Chance(1, 3) ? Danger.NodeDead : (Danger?)null;
+        List<ClientPlan> added = [first with { Tasks = [task with { Danger = danger }, .. first.Tasks.Skip(1)] }];
         if (!task.StopsAll && random.Chance(1, 3))
         {
             var restart = new MaintenanceTask(MaintenanceKind.Restart, SomeNodes(plan, random));
@@ -61,71 +59,7 @@ internal static class MaintenanceDraw
         return plan with { Clients = [.. plan.Clients, .. added] };
     }
 
-    /// <summary>
-    /// Replaces the plan's faults and most of its clients by one procedure in a dangerous state. Without
-    /// faults, the oracles know what each step must do.
-    /// </summary>
-    public static Plan Alone(Plan plan, Prng random)
-    {
-        var producers = plan.Clients.OfType<ProducerPlan>().Take(2).ToList();
-        if (!HealthDraw.CanAsk(plan) || producers is []
-            || plan.Nodes.Count(static it => it.IsBroker) < BrokersMin)
-        {
-            return plan;
-        }
-        plan = plan with
-        {
-            DurationMs = FormedMs + 1_500,
-            Faults = [],
-            Clients = [.. producers],
-            Topics = [.. plan.Topics.Where(topic => producers.Exists(it => it.Topic == topic.Name))],
-        };
-        List<int> all = [.. random.Shuffled(plan.Nodes).Select(static it => it.Id)];
-        int[] broker = [random.Shuffled(plan.Nodes.Where(static it => it.IsBroker))[0].Id];
-        List<MaintenanceTask> tasks = random.Below(9) switch
-        {
-            0 or 1 => [new(MaintenanceKind.Drain, broker), new(MaintenanceKind.Add, broker)],
-            2 or 3 => [new(MaintenanceKind.ReplaceDisk, broker)],
-            4 or 5 => [new(MaintenanceKind.Backup, all)],
-            6 => [new(MaintenanceKind.Restore, all)],
-            _ => TasksOf(plan, random),
-        };
-        var kind = tasks[0].Procedure;
-        var isRotten = kind == MaintenanceKind.ReplaceDisk && random.Chance(1, 2);
-        var first = Maintainer(plan, random, FirstMaintainer, tasks);
-        first = first with
-        {
-            AtMs = isRotten ? UntrustedMs : FormedMs + 1_000,
-            HasNeighbour = first.HasNeighbour && !isRotten,
-            FindsNodeDead =
-                kind is MaintenanceKind.Backup or MaintenanceKind.ReplaceDisk && random.Chance(1, 3),
-            FindsCopiesRotten = isRotten,
-            FindsDiskTight = kind is MaintenanceKind.Drain or MaintenanceKind.Remove && random.Chance(1, 2),
-            FindsOldNote = kind == MaintenanceKind.ReplaceDisk && !isRotten,
-            TriesDryRun = random.Chance(1, 2),
-        };
-        plan = kind == MaintenanceKind.Drain ? Narrowed(plan, random) : MaybeBlocked(plan, random, first);
-        return MaybeDynamic(plan, random) with { Clients = [.. plan.Clients, first] };
-    }
-
-    /// <summary>Makes room for a drain, and may put a broker into a rack of its own.</summary>
-    private static Plan Narrowed(Plan plan, Prng random)
-    {
-        var alone =
-            random.Chance(1, 2) ? random.Shuffled(plan.Nodes.Where(static it => it.IsBroker))[0] : null;
-        var nodes = plan.Nodes.Select(it => it with
-        {
-            Settings = it.Settings.SetItem("broker.rack", it == alone ? "alone" : "shared"),
-        });
-        var topics = plan.Topics.Select(static it => it.Replicas <= 2 ? it : it with
-        {
-            Replicas = 2,
-            Configs = it.Configs.Remove("min.insync.replicas"),
-        });
-        return plan with { Nodes = [.. nodes], Topics = [.. topics] };
-    }
-
-    private static MaintainerPlan Maintainer(Plan plan, Prng random, int id, List<MaintenanceTask> tasks)
+    public static MaintainerPlan Maintainer(Plan plan, Prng random, int id, List<MaintenanceTask> tasks)
     {
         var actionCount = 4 * tasks[0].Nodes.Count;
         return new()
@@ -183,7 +117,7 @@ internal static class MaintenanceDraw
         return plan with { Faults = [.. plan.Faults.Append(block).OrderBy(static it => it.AtMs)] };
     }
 
-    private static Plan MaybeDynamic(Plan plan, Prng random)
+    public static Plan MaybeDynamic(Plan plan, Prng random)
     {
         if (plan.Format is not null || random.Chance(1, 4))
         {

@@ -164,11 +164,11 @@ internal static class PlanFeatures
         {
             Marks = [new("client.restart-judged", 1_000), new("client.restart-blocked", 1_000)],
         },
-        new("procedure-alone", OneIn: 3, MaintenanceDraw.Alone)
+        new("procedure-alone", OneIn: 3, DangerDraw.AddTo)
         {
             BrokersMin = MaintenanceDraw.BrokersMin,
             SparesSingleNodes = true,
-            Marks = [new("copies-rotten", 3_000)],
+            Marks = DangerDraw.Marks,
         },
         new("maintenance", OneIn: 5, MaintenanceDraw.AddTo)
         {

@@ -57,12 +57,12 @@ internal sealed class HealthTrials
         if (_plan.CrowdedNode is { } crowded && MayGoOn(crowded))
         {
             var volume = _cluster.Machine(crowded).Node.Disks[^1].Volume;
-            volume.Crowd(SimVolume.SizeBytes / 20);
+            volume.Crowd(OperatorScene.TightBytes);
             untilTrue(() => health.BeginWithCrowded(crowded));
             volume.Uncrowd();
             untilTrue(() => health.Begin(down: []));
         }
-        if (_plan.StoppedNode is { } stopped && MayGoOn(stopped) && CanSpare(stopped))
+        if (_plan.StoppedNode is { } stopped && MayGoOn(stopped) && _stage.CanSpare(stopped))
         {
             _stage.Machines.Kill(stopped);
             untilTrue(() => health.Begin(down: [stopped]));
@@ -91,10 +91,6 @@ internal sealed class HealthTrials
         bool MayGoOn(int id) => _stage.Members.Contains(id) && health.Client is not null
             && World.Violation is null && World.Now < until;
     }
-
-    /// <summary>Without a quorum or a broker, a check learns nothing.</summary>
-    private bool CanSpare(int node) => _cluster.Brokers.Any(it => it != node)
-        && (_stage.Stops.Voters() is var voters && (voters.Count >= 3 || !voters.Contains(node)));
 
     private void CopyStore() => (_storeCopy, _copiedMarks) = (World.Store.Bucket.Copy(), LastMarks());
 

@@ -34,7 +34,7 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, Cluster cluster,
     private Neighbour? _neighbour;
     private Admin? _admin;
     private IShard? _shard;
-    private MaintenanceTask? _dryTask;    // the last one that has had its dry run
+    private OperatorScene? _scene;    // of the present task
     private bool _hasBegun;
     private bool _isEndFatal = plan.IsKilledAtEnd;
     private int _actionCount;
@@ -56,24 +56,22 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, Cluster cluster,
     /// <summary>Whether a procedure has said that it cannot tell whether a node is left out.</summary>
     public bool WasWarned { get; private set; }
 
-    private OperatorScene Scene => new(stage, cluster, plan, _random);
-
     private World World => stage.World;
 
     public async EngineTask Run(ClientContext client)
     {
         (_shard, _admin) = (client.Shard, new Admin(client.Cluster));
         await client.Shard.Delay(long.Max(1, plan.AtMs - World.Now.MsSince(default)));
-        await SetScene(client);
+        await SetUp();
         _ = AcceptLosses(client);
         while (_tasks is [var task, ..])
         {
             var began = World.Now;
             _failure = (null, began);
             Shell.OnAttempt(client.Shard, task);
-            if (plan.TriesDryRun && task != _dryTask && task.Procedure != MaintenanceKind.RaiseLevel)
+            if (_scene is null)
             {
-                await TryDry(new ClusterQueries(client.Cluster), task);
+                await Prepare(new ClusterQueries(client.Cluster), task);
                 continue;
             }
             try
@@ -107,8 +105,11 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, Cluster cluster,
         }
     }
 
-    public void OnPlanned(TopicPartition partition, IReadOnlyList<int> replicas) =>
+    public void OnPlanned(TopicPartition partition, IReadOnlyList<int> replicas)
+    {
         stage.Moves.OnPlanned(partition, replicas);
+        _scene!.OnPlanned(partition, replicas);
+    }
 
     public void OnNote(string words)
     {
@@ -147,9 +148,9 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, Cluster cluster,
         }
     }
 
-    private async EngineTask SetScene(ClientContext client)
+    private async EngineTask SetUp()
     {
-        if (_hasBegun || IsDone)
+        if (_hasBegun)
         {
             return;
         }
@@ -159,13 +160,27 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, Cluster cluster,
             _neighbour = new Neighbour(plan.Id, stage.BrokerCount, _random);
             await _neighbour.Create(_admin!);
         }
-        await Scene.Set(new ClusterQueries(client.Cluster), Shell);
+        if (plan.HasThrottles)
+        {
+            await stage.Throttles.Set(_admin!, plan.Topic);
+        }
+    }
+
+    private async EngineTask Prepare(ClusterQueries queries, MaintenanceTask task)
+    {
+        (_scene, WasWarned) = (new(stage, cluster, Shell, task, _random), false);
+        Shell.OnNewTask();
+        await _scene.Set(queries);
+        if (plan.TriesDryRun && task.Procedure != MaintenanceKind.RaiseLevel)
+        {
+            await TryDry(queries, task);
+        }
     }
 
     /// <summary>The procedure may refuse, but it must change nothing.</summary>
     private async EngineTask TryDry(ClusterQueries queries, MaintenanceTask task)
     {
-        (_dryTask, var check) = (task, stage.Endings.OnDryRun(this, task));
+        var check = stage.Endings.OnDryRun(this, task);
         try
         {
             await Attempt(queries, task, isDry: true);
@@ -225,7 +240,7 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, Cluster cluster,
         }
     }
 
-    /// <summary>A backup leaves a dead node to the operator.</summary>
+    /// <summary>A backup leaves a dead node to the operator, who waits until it has returned.</summary>
     private async EngineTask Finish(MaintenanceTask task)
     {
         if (task.Procedure == MaintenanceKind.Backup)
@@ -233,6 +248,10 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, Cluster cluster,
             foreach (var node in Shell.Stopped.ToList())
             {
                 await Shell.StartByHand(node);
+                while (cluster.Machine(node).Running is null)
+                {
+                    await _shard!.Delay(RetryMsMax);
+                }
             }
         }
         End(task, isComplete: true);
@@ -243,13 +262,10 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, Cluster cluster,
         _tasks.RemoveAt(0);
         if (task.Procedure == MaintenanceKind.Remove && isComplete)
         {
-            _tasks.Insert(0, task with { Procedure = MaintenanceKind.Add });
+            _tasks.Insert(0, task with { Procedure = MaintenanceKind.Add, Danger = null });
         }
-        EndedAt = World.Now;
-        if (IsDone)
-        {
-            Scene.Clear();
-        }
+        _scene!.Clear();
+        (EndedAt, _scene) = (World.Now, null);
     }
 
     /// <summary>Gives up if the cluster's shape forbids the task, and otherwise tries it again.</summary>
@@ -259,7 +275,8 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, Cluster cluster,
         var isGone = stop.Cause == StopCause.NoSuchNode && task.Procedure == MaintenanceKind.Remove
             && Shell.Stopped.Contains(task.Nodes[0]);
         var isFinal = isGone || stage.Endings.OnStopped(this, task, stop, began);
-        if (isFinal || stop.Cause is StopCause.Unknown or StopCause.CommandFailed || _random.Chance(1, 2))
+        if (isFinal || stop.Cause is StopCause.Unknown or StopCause.CommandFailed or StopCause.MovesStuck
+            || _random.Chance(1, 2))
         {
             foreach (var node in isGone ? [] : Shell.Stopped.ToList())
             {

@@ -88,6 +88,10 @@ internal sealed class MaintenanceStage
     public bool IsQuiet => _cluster.Plan.Faults.All(static it => it is BlockedRestart)
         || (_faults.Lost.Count == 0 && World.Now > _faults.HealsAt.PlusMs(Disturbances.SettleMs));
 
+    /// <summary>When an operator has last ended a task.</summary>
+    public Instant TaskEndedAt =>
+        _maintainers.Values.Select(static it => it.EndedAt).Aggregate(default(Instant), Instant.Max);
+
     public bool HasSeveralOperators => _maintainers.Count > 1;
 
     /// <summary>Starts the program of a client if it is an operator's. Returns false for any other.</summary>
@@ -114,7 +118,13 @@ internal sealed class MaintenanceStage
     public bool HasJoined(int node) => _cluster.Machines.TrueForAll(static it => it.HasTakenPart)
         && (!_cluster.Machine(node).IsBroker || _cluster.NewestMetadata.Broker(new NodeId(node)) is not null);
 
-    public void OnDisturbed() => _lastingUntil = World.Now;
+    /// <summary>Whether a quorum and a broker remain without the node.</summary>
+    public bool CanSpare(int node) => _cluster.Brokers.Any(it => it != node)
+        && Stops.Voters() is var voters && (voters.Count >= 3 || !voters.Contains(node));
+
+    public void OnDisturbed() => OnDisturbedUntil(World.Now);
+
+    public void OnDisturbedUntil(Instant end) => _lastingUntil = Instant.Max(_lastingUntil, end);
 
     public void Revive(NodeId client) => _faults.Start(World.Node(client));
 

@@ -100,7 +100,8 @@ internal sealed class MovesKeepCounts(Cluster cluster) : IStepWatcher
         }
         foreach (var receiver in partition.AddingReplicas.Where(it => _unbegun.Remove((name, it))))
         {
-            if (cluster.Plan.Faults.Count == 0 && !IsThrottled(name, receiver))
+            if (cluster.Plan.Faults.Count == 0 && cluster.Machine(receiver).Running is not null
+                && !IsThrottled(name, receiver))
             {
                 Fail($"moves {name} to broker {receiver} without a throttle");
             }

@@ -33,8 +33,8 @@ internal sealed class OperatedMachines(Cluster cluster, FaultInjector faults)
     /// <summary>Whether an operator has stopped the node, so that no end of a fault starts it.</summary>
     public bool IsStopped(int node) => faults.Held.Contains(node);
 
-    /// <summary>Whether all nodes have once been copied, with no process in between.</summary>
-    public bool HasWholeCopy { get; private set; }
+    /// <summary>When all nodes have last been copied, with no process in between.</summary>
+    public Instant? WhollyCopiedAt { get; private set; }
 
     /// <summary>Ends a node's process for good, as a failure of its hardware does.</summary>
     public void Kill(int node)
@@ -98,7 +98,7 @@ internal sealed class OperatedMachines(Cluster cluster, FaultInjector faults)
         if (cluster.Machines.TrueForAll(it => IsStopped(it.Node.Id.Value) && it.Node.Shard is null))
         {
             _copied.Add(node);
-            HasWholeCopy |= _copied.Count == cluster.Machines.Count;
+            WhollyCopiedAt = _copied.Count == cluster.Machines.Count ? World.Now : WhollyCopiedAt;
         }
     }
 

@@ -13,7 +13,7 @@ internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan)
     /// <summary>The time after which the operator ends a command that has no limit.</summary>
     private const long HangMs = 5_000;
 
-    private readonly SortedSet<int> _started = [];
+    private readonly SortedSet<int> _started = [];    // in the present task
     private readonly HashSet<(NodeAction Action, int Node)> _done = [];    // in the present task
     private (IShard Shard, MaintenanceTask Task, Instant At) _attempt;
     private (int Node, Instant At, StopVerdict? Verdict) _check;
@@ -27,6 +27,9 @@ internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan)
     /// <summary>The judge of the latest attempt.</summary>
     public ExitsAreKnown? Exit { get; private set; }
 
+    /// <summary>The commands that go wrong.</summary>
+    public List<CommandFault> Faults { get; } = [.. plan.CommandFaults];
+
     public int CommandCount { get; private set; }
 
     private World World => stage.World;
@@ -35,12 +38,14 @@ internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan)
 
     public bool HasDone(NodeAction action, int node) => _done.Contains((action, node));
 
+    public void OnNewTask()
+    {
+        _done.Clear();
+        _started.Clear();
+    }
+
     public void OnAttempt(IShard shard, MaintenanceTask task)
     {
-        if (!ReferenceEquals(task, _attempt.Task))
-        {
-            _done.Clear();
-        }
         _attempt = (shard, task, World.Now);
         Exit = new(stage, task);
     }
@@ -59,7 +64,7 @@ internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan)
     public EngineOp<string?> Run(NodeAction action, int node, long? limitMs)
     {
         var number = ++CommandCount;
-        var effect = plan.CommandFaults.FirstOrDefault(it => it.Number == number)?.Effect;
+        var effect = Faults.Find(it => it.Number == number)?.Effect;
         Exit!.OnCommand(action, node);
         if (effect is not null)
         {

@@ -106,7 +106,8 @@ internal sealed class ProcedureResults(MaintenanceStage stage, Cluster cluster, 
     private string? OfCopies(MaintenanceTask task) =>
         task.Procedure == MaintenanceKind.Restore && !owner.WasWarned && !owner.Shell.Exit!.IsDownConfirmed
             ? "no disk has changed"
-        : !stage.Machines.HasWholeCopy && !(owner.WasWarned && task.Nodes.Count < cluster.Machines.Count)
+        : !(stage.Machines.WhollyCopiedAt > owner.EndedAt)
+            && !(owner.WasWarned && task.Nodes.Count < cluster.Machines.Count)
             ? "its copies are not of one moment"
         : null;
 

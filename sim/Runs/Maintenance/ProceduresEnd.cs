@@ -56,7 +56,7 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
         // Each other cause comes from a fresh look, but a claim may have lapsed long before.
         var since = (stop.Cause == StopCause.Busy ? began : owner.FailedAt).PlusMs(-AftermathMs);
         var hasStoppedQuorum = stop.Cause == StopCause.Unknown && owner.Shell.Stopped.Any(EndsQuorum);
-        var excuse = Excuse.Fault.If(stage.DisturbedAt >= since || IsNeeded(owner.Shell.DeadNode))
+        var excuse = Excuse.Fault.If(stage.DisturbedAt >= since || IsNeeded(owner.Shell.DeadNode, task))
             .Or(Excuse.Provoked.If(hasStoppedQuorum || stage.WasAnotherBusySince(owner, since)));
         if (World.Promises.Judges(PromiseId, excuse))
         {
@@ -89,9 +89,10 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
             && brokers.TrueForAll(it => kept.Contains(it.Rack));
     }
 
-    /// <summary>Whether the quorum or a partition cannot work without a dead node.</summary>
-    private bool IsNeeded(int? dead) =>
-        dead is { } node && (EndsQuorum(node) || Replicas(node).Any(it => it.Isr.All(id => id == node)));
+    /// <summary>Whether the task, the quorum or a partition cannot do without a dead node.</summary>
+    private bool IsNeeded(int? dead, MaintenanceTask task) => dead is { } node
+        && (!task.Nodes.Contains(node) || EndsQuorum(node)
+            || Replicas(node).Any(it => it.Isr.All(id => id == node)));
 
     /// <summary>Whether no majority is left without this node.</summary>
     private bool EndsQuorum(int node) =>
@@ -107,7 +108,7 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
             StopCause.LastCopy => Replicas(node).Any(static it => it.Replicas.Count == 1)
                 || stage.Machines.Rotten.Unrepaired is not null,
             StopCause.TooFewBrokers =>
-                brokerCount == 0 || partitions.Any(it => it.Replicas.Count > brokerCount),
+                brokerCount == 0 || partitions.Any(it => it.Replicas.Except(it.AddingReplicas).Count() > brokerCount),
             StopCause.LosesRack => Replicas(node).Any(it => NeedsRackOf(node, it)),
             StopCause.NoRoom => cluster.Machines.Exists(it => it.Node.Id.Value != node && it.LacksSpace),
             StopCause.TooFewVoters => voters.Contains(node) && voters.Count < 3,

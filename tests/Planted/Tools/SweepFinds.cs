@@ -21,7 +21,8 @@ internal static class SweepFinds
             while (finds.Count < most.Finds && seed < most.Seeds && Environment.CpuUsage.TotalTime < end)
             {
                 var plan = PlanDraw.OfSweep(++seed);
-                if (MayReach(bug, plan) && copy.Run(bug, PlanText.Write(plan)) is { } broken)
+                if (MayReach(bug, plan) && copy.Run(bug, PlanText.Write(plan)) is { } broken
+                    && copy.RunWithoutBug(PlanText.Write(plan)) is null)
                 {
                     finds.Add($"{seed} ({broken.Promise})");
                 }

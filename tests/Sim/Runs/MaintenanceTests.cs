@@ -41,7 +41,7 @@ public sealed class MaintenanceTests
     [InlineData(Broker)]
     public void A_dead_node_is_removed_and_added_again(int node)
     {
-        var marks = Run(PlanOf(Operator(new(MaintenanceKind.Remove, [node])) with { FindsNodeDead = true }));
+        var marks = Run(PlanOf(Operator(new(MaintenanceKind.Remove, [node]) { Danger = Danger.NodeDead })));
 
         Assert.Contains("procedure-remove", marks.Keys);
         Assert.Contains("procedure-add", marks.Keys);
