@@ -187,8 +187,8 @@ public sealed class FileDisk : IDisk, IWork
         return EnqueueName(() => _portable || !OperatingSystem.IsLinux() ? "" : FilesIdentity.Of(Name), null);
     }
 
-    EngineOp<string> IDisk.CreationId() =>
-        EnqueueName(() => _portable || !OperatingSystem.IsLinux() ? "" : FilesIdentity.CreationOf(Name), null);
+    EngineOp<string> IDisk.CreationId() => EnqueueName(
+        () => _portable || !OperatingSystem.IsLinux() ? "" : FilesIdentity.CreationOf(Name), null);
 
     public IKeptNumber Keep(string name) => (_kept ??= new KeptNumbers(this)).Keep(name);
 

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
-using Testbed.Node.Quorum;
 using Testbed.Sim.Oracles;
 
 namespace Testbed.Sim;

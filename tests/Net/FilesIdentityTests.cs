@@ -68,12 +68,29 @@ public sealed class FilesIdentityTests : IDisposable
         Assert.NotEqual(before, await FilesId());
     }
 
+    [Theory]
+    [InlineData("chmod -R go-rwx data", true)]
+    [InlineData("tar cf copy.tar data && rm -r data && tar xf copy.tar", false)]
+    public async Task Only_new_files_change_the_id_of_their_creation(string command, bool isSame)
+    {
+        await Task.Delay(20);
+        var before = await CreationId();
+        await Run(command);
+        Assert.Equal(isSame, before == await CreationId());
+    }
+
     public void Dispose() => _directory.Dispose();
 
     private async Task Run(string command)
     {
         var start = new ProcessStartInfo("/bin/sh", ["-c", command]) { WorkingDirectory = _directory.Path };
         Assert.Equal(0, (await ProcessRun.Of(start)).ExitCode);
+    }
+
+    private async Task<string> CreationId()
+    {
+        await using var shard = new TestShard(portable: false, _data);
+        return await shard.Work(static async s => await s.Disks[0].CreationId());
     }
 
     private async Task<string> FilesId()

@@ -94,7 +94,7 @@ internal static class PlantedProcedureBugs
 
         // A drain gives replicas to a broker whose disks have no room for them.
         new("drain-fills-other-disks", ["V9"], [
-            new("engine/Maintenance/Planning/DraftBroker.cs", "layout.RoomBytes ?? long.MaxValue", "long.MaxValue"),
+            new("engine/Maintenance/Planning/DraftBroker.cs", "layout.RoomBytes ?? ", ""),
         ]) { Replicas = 3 },
 
         // The note of a forgotten run makes a later one skip the replacement of the disk.

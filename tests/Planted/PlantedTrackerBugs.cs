@@ -11,43 +11,49 @@ internal static class PlantedTrackerBugs
     [
         // A procedure waits without end for a move whose target broker has died, and keeps its claim and its
         // throttles meanwhile (cruise-control#664).
-        new("move-to-dead-broker-awaited-forever", [], [
-            new("engine/Maintenance/Procedures/ReplicaSpreader.cs",
+        new("move-to-dead-broker-awaited-forever", ["V10"], [
+            new(
+                "engine/Maintenance/Procedures/ReplicaSpreader.cs",
                 "(it.IsDown || it.LacksRoom || it.NeedsRestart)",
                 "(it.LacksRoom || it.NeedsRestart)"),
         ]) { Replicas = 3 },
 
         // A plan counts both the old and the new replicas of a running move, so the partition ends with a
         // higher replication factor (CMAK#75).
-        new("plan-during-move-raises-factor", [], [
-            new("engine/Maintenance/Planning/LayoutSurvey.cs",
+        new("plan-during-move-raises-factor", ["V9"], [
+            new(
+                "engine/Maintenance/Planning/LayoutSurvey.cs",
                 "it.Value.Replicas.Except(Running.GetValueOrDefault(it.Key)?.Adding ?? [])",
                 "it.Value.Replicas"),
-            new("engine/Maintenance/Procedures/ReplicaSpreader.cs",
+            new(
+                "engine/Maintenance/Procedures/ReplicaSpreader.cs",
                 "mayChangeFactor: false",
                 "mayChangeFactor: true"),
         ]) { Replicas = 3 },
 
         // A rolling restart waits for the health of a broken broker that only its restart would mend, so it
         // never gets there (strimzi#3710).
-        new("restart-waits-for-broken-broker", [], [
-            new("engine/Maintenance/Procedures/RestartProcedure.cs",
+        new("restart-waits-for-broken-broker", ["V10"], [
+            new(
+                "engine/Maintenance/Procedures/RestartProcedure.cs",
                 "UntilHealthy(broken, triesRestarts: false)",
                 "UntilHealthy([], triesRestarts: false)"),
         ]) { Replicas = 3 },
 
         // The check before a stop trusts the voters' remembered health, so a second voter stops just after
         // one has died, and the quorum is lost (openshift/cluster-etcd-operator#1663).
-        new("stop-trusts-stale-voter-health", [], [
-            new("engine/Maintenance/Stops/VoterProbe.cs",
+        new("stop-trusts-stale-voter-health", ["V9", "V10"], [
+            new(
+                "engine/Maintenance/Stops/VoterProbe.cs",
                 "(it.LogEnd >= first.HighWatermark && AgeMsOf(it, later) < passedMs)",
                 "!Health.HealthRules.IsBehind(later, it)"),
         ]) { Replicas = 3 },
 
         // A backup takes a batch that compaction has emptied for the end of its partition, and succeeds
         // without the later records (osodevops/kafka-backup#139).
-        new("backup-ends-at-empty-batch", [], [
-            new("engine/Maintenance/Backups/PartitionCopy.cs",
+        new("backup-ends-at-empty-batch", ["V13"], [
+            new(
+                "engine/Maintenance/Backups/PartitionCopy.cs",
                 "if (batch.BaseOffset.Value >= cut.Ends.EndOffset)",
                 "if (batch.BaseOffset.Value >= cut.Ends.EndOffset || BinaryPrimitives"
                     + ".ReadInt32BigEndian(bytes.Span[BatchLayout.RecordsCount..]) == 0)"),
@@ -55,32 +61,36 @@ internal static class PlantedTrackerBugs
 
         // A backup builds on the objects of the previous one without checking that the store still has them,
         // so one lost object spoils all later backups (restic#2827).
-        new("backup-builds-on-lost-object", [], [
-            new("engine/Maintenance/Backups/LiveBackup.cs",
+        new("backup-builds-on-lost-object", ["V13"], [
+            new(
+                "engine/Maintenance/Backups/LiveBackup.cs",
                 "!CopiesAll && it.Objects.All(one => present.Contains(new(one.Key, one.SizeBytes)))",
                 "!CopiesAll"),
         ]) { Replicas = 3 },
 
         // A restore reports success without syncing its segments, so a power loss soon afterwards takes
         // restored records (ClickHouse#111321, rocksdb#8500).
-        new("restore-without-sync", [], [
-            new("engine/Maintenance/Backups/ReplicaRestore.cs",
+        new("restore-without-sync", ["V14"], [
+            new(
+                "engine/Maintenance/Backups/ReplicaRestore.cs",
                 "Require(disk, (await disk.Sync(file!)).Status);",
                 ""),
         ]) { Replicas = 3 },
 
         // The health check counts the new replicas of a move as missing, and so calls a healthy partition
         // under-replicated (redpanda#9503, KAFKA-8834).
-        new("move-reported-as-under-replicated", [], [
-            new("engine/Maintenance/Health/HealthRules.cs",
+        new("move-reported-as-under-replicated", ["V8"], [
+            new(
+                "engine/Maintenance/Health/HealthRules.cs",
                 "it.Isr.Count < it.Replicas.Except(it.Adding).Count()",
                 "it.Isr.Count < it.Replicas.Count"),
         ]) { Replicas = 3 },
 
         // The health check judges only partitions with a replica on a running broker, so it omits one whose
         // brokers are all down (redpanda#2125).
-        new("health-omits-partition-without-brokers", [], [
-            new("engine/Maintenance/Health/HealthCheck.cs",
+        new("health-omits-partition-without-brokers", ["V8"], [
+            new(
+                "engine/Maintenance/Health/HealthCheck.cs",
                 "HealthRules.OfPartitions(troubled, configs)",
                 "HealthRules.OfPartitions(troubled.ConvertAll(topic => topic with { Partitions = "
                     + "[.. topic.Partitions.Where(it => running.Exists(one => "
@@ -88,8 +98,9 @@ internal static class PlantedTrackerBugs
         ]) { Replicas = 3 },
 
         // The health check leaves out that a node's disk is full or almost full (redpanda#24437).
-        new("health-omits-full-disk", [], [
-            new("engine/Maintenance/Health/HealthCheck.cs",
+        new("health-omits-full-disk", ["V8"], [
+            new(
+                "engine/Maintenance/Health/HealthCheck.cs",
                 "ignored.Keeps(problem.Node!.Value, problem.Kind)",
                 "ignored.Keeps(problem.Node!.Value, problem.Kind)"
                     + " && problem.Kind is not (NodeTrouble.DiskFull or NodeTrouble.DiskAlmostFull)"),

@@ -8,8 +8,8 @@ namespace Testbed.Node.Boot;
 
 /// <summary>
 /// Ends a node whose directories are a copy of a running node's, or are from another moment than the
-/// cluster's. It leaves a file that prevents the next start. Otherwise a service manager would restart the node
-/// until the evidence is gone, and the node would then take over with its records.
+/// cluster's. It leaves a file that prevents the next start. Otherwise a service manager would restart the
+/// node until the evidence is gone, and the node would then take over with its records.
 /// </summary>
 internal sealed class RefusedCopy(
     IShard shard, NodeStorage storage, MetadataQuorum quorum, ClusterMetadata metadata)
@@ -40,16 +40,17 @@ internal sealed class RefusedCopy(
     /// <summary>Ends the node, because the controller knows a later run of it.</summary>
     public void OnOlder(NodeId controller) => _ = End(
         $"broker {quorum.Self.Node} has run since these directories were saved or copied: {Folders}. If you "
-        + $"are restoring the whole cluster, {Other(controller)} has kept newer directories or has got a later "
-        + "backup: stop all nodes, and restore each of them again. Otherwise start this broker on its current "
-        + "directories. If those are lost, empty these, and the broker copies the records from the others. "
-        + "Start it as it is only if it has the last copy of a partition, which then loses its newer records");
+        + $"are restoring the whole cluster, {Other(controller)} has kept newer directories or has got a "
+        + "later backup: stop all nodes, and restore each of them again. Otherwise start this broker on its "
+        + "current directories. If those are lost, empty these, and the broker copies the records from the "
+        + "others. Start it as it is only if it has the last copy of a partition, which then loses its newer "
+        + "records");
 
     /// <summary>Ends the node, because it knows committed metadata that the controller lacks.</summary>
     public void OnNewer(NodeId controller) => _ = End(
         $"these directories have committed metadata that controller {controller} lacks: {Folders}. If the "
-        + "cluster was restored, this node was left out or has got a later backup: restore it from the backup "
-        + "of the others, or empty its directories. If not, stop all nodes and check the disks of the "
+        + "cluster was restored, this node was left out or has got a later backup: restore it from the "
+        + "backup of the others, or empty its directories. If not, stop all nodes and check the disks of the "
         + "controllers, because a majority of them has lost records");
 
     /// <summary>This node's own controller has its metadata from a peer.</summary>

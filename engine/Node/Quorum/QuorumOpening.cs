@@ -156,7 +156,8 @@ internal sealed class QuorumOpening
                 FirstElection = EpochSkip.FirstElection(log.Last.Epoch, _shard.WallMs - _log!.LastMs ?? 0),
 
                 // A shorter log is being fetched again, and may end with uncommitted records.
-                CommittedBefore = new(_settings.LastBrokerEpoch < log.End.Value ? _settings.LastBrokerEpoch + 1 : 0),
+                CommittedBefore =
+                    new(_settings.LastBrokerEpoch < log.End.Value ? _settings.LastBrokerEpoch + 1 : 0),
             },
             InitialState(saved ?? first, log.Last.Epoch, self),
             log,

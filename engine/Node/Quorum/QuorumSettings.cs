@@ -62,7 +62,9 @@ internal sealed record QuorumSettings
     /// <summary>Called when a voter has found another process on a copy of this node's directory.</summary>
     internal Action? CopyFound { get; init; }
 
-    /// <summary>Called with a leader that lacks committed records of this node, which must then end.</summary>
+    /// <summary>
+    /// Called with a leader that lacks committed records of this node, which must then end.
+    /// </summary>
     internal Action<NodeId>? OlderLeaderFound { get; init; }
 
     /// <summary>The last broker epoch that the directories show, or -1. It is a committed offset.</summary>

@@ -8,8 +8,8 @@ namespace Testbed.Node.Tiers;
 
 /// <summary>Keeps a clone from deleting the objects of an original that is stopped.</summary>
 /// <remarks>
-/// A running original disputes its clone's first mark (<see cref="StoreGuard"/>), but a stopped one cannot. So
-/// a broker records when its files were created, with the generation of the store and the highest broker
+/// A running original disputes its clone's first mark (<see cref="StoreGuard"/>), but a stopped one cannot.
+/// So a broker records when its files were created, with the generation of the store and the highest broker
 /// epoch of the cluster. If it starts on other files, it is either a clone, or has been moved to a new disk.
 /// It deletes nothing until one of these shows that no other cluster has the original disks:
 /// <code>

@@ -22,7 +22,10 @@ internal readonly record struct LogFileName(string Name, LogFileKind Kind, Offse
     private static readonly string[] LeftoverSuffixes = [".deleted", ".cleaned", ".swap", ".part", ".tmp"];
 
     private static readonly string[] TextNames =
-        ["partition.metadata", "quorum-state", "meta.properties", ".kafka_cleanshutdown", ".tiered-storage"];
+    [
+        "partition.metadata", "quorum-state", "meta.properties", ".kafka_cleanshutdown", ".tiered-storage",
+        ".tiered-origin",
+    ];
 
     /// <summary>The 20 offset digits of the name, which all files of a segment share.</summary>
     public string Stem => Name[..OffsetDigits];

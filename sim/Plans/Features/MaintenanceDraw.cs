@@ -41,7 +41,8 @@ internal static class MaintenanceDraw
         var task = first.Tasks[0];
         var mayFindDead = task.HasOneNode || task.Procedure == MaintenanceKind.Backup;
         var danger = mayFindDead && random.Chance(1, 3) ? Danger.NodeDead : (Danger?)null;
-        List<ClientPlan> added = [first with { Tasks = [task with { Danger = danger }, .. first.Tasks.Skip(1)] }];
+        List<ClientPlan> added =
+            [first with { Tasks = [task with { Danger = danger }, .. first.Tasks.Skip(1)] }];
         if (!task.StopsAll && random.Chance(1, 3))
         {
             var restart = new MaintenanceTask(MaintenanceKind.Restart, SomeNodes(plan, random));

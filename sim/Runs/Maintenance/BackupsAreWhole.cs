@@ -91,7 +91,8 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
             catch (MaintenanceException error)
             {
                 Owed = error.Message;
-                Check(error.Cause == StopCause.StoreFailed && _store.Troubles is [] ? $"fails: {Owed}" : null);
+                var isUnexplained = error.Cause == StopCause.StoreFailed && _store.Troubles is [];
+                Check(isUnexplained ? $"fails: {error.Message}" : null);
             }
         }
 
@@ -121,7 +122,8 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
     {
         World.Promises.Count(PromiseId);
         var partitions = backup.Manifest.Partitions;
-        if (backup.Manifest.Objects.FirstOrDefault(it => !backup.Bucket.Objects.ContainsKey(it.Key)) is { } lost)
+        if (backup.Manifest.Objects.FirstOrDefault(it => !backup.Bucket.Objects.ContainsKey(it.Key))
+            is { } lost)
         {
             return $"relies on the missing object {lost.Key}";
         }
@@ -178,7 +180,8 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
                 return $"has offset {baseOffset} of {saved.Name} twice, or beyond its cut";
             }
             if (!facts.IsCompacted
-                && (baseOffset > next || !facts.Batches.Contains((baseOffset, batch.Header.Epoch, batch.Header.Crc))))
+                && (baseOffset > next
+                    || !facts.Batches.Contains((baseOffset, batch.Header.Epoch, batch.Header.Crc))))
             {
                 return $"lacks the batch at offset {next} of {saved.Name}";
             }

@@ -25,7 +25,8 @@ internal sealed class BackupsMatchLogs
             foreach (var partition in topic.Partitions)
             {
                 var name = new TopicPartition(topic.Name, partition.Index);
-                if (cluster.Oracles.Audit?.Find(partition.Leader, name) is { Partition.IsLeader: true } leader)
+                if (cluster.Oracles.Audit?.Find(partition.Leader, name)
+                    is { Partition.IsLeader: true } leader)
                 {
                     _began[name] = (leader, partition.LeaderEpoch.Value, leader.Log.StartOffset);
                 }

@@ -12,8 +12,8 @@ namespace Testbed.Sim.Runs;
 
 /// <summary>
 /// Checks promise V14 for `maintain backup` and `maintain restore`, with real copies of the disks. A topic is
-/// deleted after the backup. The restore must bring its records back. If the command leaves the directories of
-/// one node as they are, a node must refuse to run instead, unless the records return all the same.
+/// deleted after the backup. The restore must bring its records back. If the command leaves the directories
+/// of one node as they are, a node must refuse to run instead, unless the records return all the same.
 /// </summary>
 internal sealed class ColdRestoreDrill : INodeControl, IProduceListener
 {
@@ -40,7 +40,8 @@ internal sealed class ColdRestoreDrill : INodeControl, IProduceListener
             2 => ([1], [2, 3]),
             _ => ([1, 2, 3], [4, 5]),
         };
-        (_drill, _brokerCount) = (new(world, "drill", shape.Controllers, shape.Brokers), shape.Brokers.Length);
+        _drill = new(world, "drill", shape.Controllers, shape.Brokers);
+        _brokerCount = shape.Brokers.Length;
     }
 
     private World World => _drill.World;
@@ -131,7 +132,8 @@ internal sealed class ColdRestoreDrill : INodeControl, IProduceListener
     {
         var count = _drill.Nodes.SelectMany(it => _drill.Running(it)?.Partitions.All ?? [])
             .Where(static it => it.Name.Topic == Topic)
-            .GroupBy(static it => it.Name, static (_, all) => all.Max(static it => it.Log.EndOffset.Value)).Sum();
+            .GroupBy(static it => it.Name, static (_, all) => all.Max(static it => it.Log.EndOffset.Value))
+            .Sum();
         return count == RecordCount ? null : $"leaves {count} of {RecordCount} records";
     }
 

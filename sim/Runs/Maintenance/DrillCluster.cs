@@ -118,7 +118,9 @@ internal sealed class DrillCluster(World parent, string clusterId, int[] control
         }
     }
 
-    /// <summary>Returns null once all brokers run without such a problem, and otherwise one problem.</summary>
+    /// <summary>
+    /// Returns null once all brokers run without such a problem, and otherwise one problem.
+    /// </summary>
     public string? AwaitHealth(Predicate<ClusterProblem> counts)
     {
         const long WaitMs = 60_000;

@@ -32,7 +32,8 @@ internal sealed class LiveRestoreDrill : IOracle
     {
         (_backup, _random) = (backup, world.Stream("live-restore"));
         int[] brokers = [.. Enumerable.Range(1, 1 + _random.Below(4))];
-        var racks = new SortedDictionary<int, string?>(brokers.ToDictionary(static it => it, _ => (string?)null));
+        var racks =
+            new SortedDictionary<int, string?>(brokers.ToDictionary(static it => it, _ => (string?)null));
         _restored = new(backup.Manifest, backup.Bucket.Objects[backup.Manifest.Metadata.Key], racks);
         _drill = new(world, _restored.Id, brokers.Length >= 3 ? brokers[..3] : [1], brokers);
         _drill.World.Store.Bucket.ReplaceWith(backup.Bucket);
@@ -44,7 +45,8 @@ internal sealed class LiveRestoreDrill : IOracle
     /// <summary>Returns what is wrong, or null.</summary>
     public string? Run()
     {
-        var flaw = _drill.Nodes.Select(node => Restore(node) ?? FlawOfFiles(node)).OfType<string>().FirstOrDefault()
+        var flaws = _drill.Nodes.Select(node => Restore(node) ?? FlawOfFiles(node)).OfType<string>();
+        var flaw = flaws.FirstOrDefault()
             ?? Start() ?? FlawOfLogs() ?? FlawOfMetadata(_drill.Running(1)!.Metadata.Image);
         return _drill.World.Violation?.Promise.Words ?? flaw;
     }
@@ -85,7 +87,8 @@ internal sealed class LiveRestoreDrill : IOracle
         var others = image.Security.AccessControlEntries.Keys.Select(static it => $"the ACL {it}")
             .Concat(image.Security.ScramCredentials.Keys.Select(static it => $"the credential {it}"))
             .Concat(image.Security.DelegationTokens.Keys.Select(static it => $"the token {it}"))
-            .Concat(image.Features.Where(static it => it.Key is not (Features.TieredStorage or Features.KraftVersion))
+            .Concat(image.Features
+                .Where(static it => it.Key is not (Features.TieredStorage or Features.KraftVersion))
                 .Select(static it => $"the level {it}"));
         return partitions.Concat(others).Select(static it => (true, it)).Concat(configs).Concat(quotas)
             .ToLookup(static it => it.Item1, static it => it.Item2);
@@ -149,10 +152,9 @@ internal sealed class LiveRestoreDrill : IOracle
     {
         _drill.Tool = null;
         _drill.Nodes.ForEach(_drill.Start);
-        return _drill.AwaitHealth(static it => it.Kind is not (NodeTrouble.DeadLettersBlocked or NodeTrouble.TaskStopped))
-            is { } problem
-            ? $"does not become healthy: {problem}"
-            : null;
+        var problem = _drill.AwaitHealth(
+            static it => it.Kind is not (NodeTrouble.DeadLettersBlocked or NodeTrouble.TaskStopped));
+        return problem is null ? null : $"does not become healthy: {problem}";
     }
 
     private string? FlawOfLogs()

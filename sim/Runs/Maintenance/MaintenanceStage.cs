@@ -145,7 +145,8 @@ internal sealed class MaintenanceStage
         {
             Judge("backup-restored", new LiveRestoreDrill(World, backup).Run());
         }
-        if (_cluster.Plan.Clients.OfType<MaintainerPlan>().Any(static it => it.Tasks.Any(task => task.StopsAll)))
+        if (_cluster.Plan.Clients.OfType<MaintainerPlan>()
+            .Any(static it => it.Tasks.Any(task => task.StopsAll)))
         {
             Judge("disks-restored", new ColdRestoreDrill(World).Run());
         }

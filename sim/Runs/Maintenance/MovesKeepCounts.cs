@@ -56,8 +56,9 @@ internal sealed class MovesKeepCounts(Cluster cluster) : IStepWatcher
         }
         var isOnlyMover = cluster.Plan.Topics.Any(it => it.Name == partition.Topic)
             && !cluster.Plan.Clients.Any(static it => it is ReassignerPlan or ClusterAdminPlan);
-        if (!isOnlyMover
-            || cluster.NewestMetadata.Topic(partition.Topic)?.Partitions[partition.Partition] is not { } present)
+        var present = cluster.NewestMetadata.Topic(partition.Topic)?.Partitions
+            .ElementAtOrDefault(partition.Partition);
+        if (!isOnlyMover || present is null)
         {
             return;
         }
@@ -73,13 +74,14 @@ internal sealed class MovesKeepCounts(Cluster cluster) : IStepWatcher
         }
     }
 
-    private void Fail(string words) =>
-        cluster.World.Fail(new BrokenPromise(StopsKeepPromises.PromiseId, $"a procedure {words}"), NodeId.None);
+    private void Fail(string words) => cluster.World.Fail(
+        new BrokenPromise(StopsKeepPromises.PromiseId, $"a procedure {words}"), NodeId.None);
 
     private bool IsThrottled(TopicPartition name, int receiver)
     {
         var image = cluster.NewestMetadata;
-        var list = image.Configs(ConfigResource.OfTopic(name.Topic)).Find("follower.replication.throttled.replicas");
+        var list = image.Configs(ConfigResource.OfTopic(name.Topic))
+            .Find("follower.replication.throttled.replicas");
         return list?.Split(',').Any(it => it == "*" || it == $"{name.Partition}:{receiver}") == true
             && image.Configs(new ConfigResource(ConfigResourceType.Broker, $"{receiver}"))
                 .Find("follower.replication.throttled.rate") is not null;
@@ -96,7 +98,7 @@ internal sealed class MovesKeepCounts(Cluster cluster) : IStepWatcher
             && !_factors.Contains((name, target.Count))
             && !cluster.Oracles.RequestedMoves.Exists(IsTarget))
         {
-            Fail($"gives {name} the replicas {string.Join(',', target)}, which is another number than it had");
+            Fail($"gives {name} the replicas {string.Join(',', target)}, and so another number of them");
         }
         foreach (var receiver in partition.AddingReplicas.Where(it => _unbegun.Remove((name, it))))
         {

@@ -17,7 +17,9 @@ namespace Testbed.Sim.Runs;
 internal sealed class OperatorScene(
     MaintenanceStage stage, Cluster cluster, OperatorShell shell, MaintenanceTask task, Prng random)
 {
-    /// <summary>Enough for the nodes, and less than the tenth of a disk that the planner keeps free.</summary>
+    /// <summary>
+    /// Enough for the nodes, and less than the tenth of a disk that the planner keeps free.
+    /// </summary>
     public const long TightBytes = SimVolume.SizeBytes / 20;
 
     /// <summary>After this time, no broker trusts the bytes that it has written or read.</summary>
@@ -56,7 +58,8 @@ internal sealed class OperatorScene(
             case Danger.OldNote:
                 await LeaveNote(queries);
                 break;
-            case Danger.DiskTight when random.Shuffled(cluster.Brokers.Where(it => it != Node)) is [var tight, ..]:
+            case Danger.DiskTight
+                when random.Shuffled(cluster.Brokers.Where(it => it != Node)) is [var tight, ..]:
                 stage.Moves.TightBroker = tight;
                 cluster.Machine(tight).LogDisks.ToList().ForEach(static it => it.Volume.Crowd(TightBytes));
                 break;
@@ -131,7 +134,10 @@ internal sealed class OperatorScene(
         disk.Faults = troubles;
         World.At(World.Now.PlusMs(SpreadMs), () => disk.Faults = null);    // also if the operator is killed
         int[] replicas = [Node, .. cluster.Brokers.Where(it => it != Node).Take(2)];
-        var topic = new NewTopic($"broken-{World.Now.Ticks}") { Assignment = [.. Enumerable.Repeat(replicas, 4)] };
+        var topic = new NewTopic($"broken-{World.Now.Ticks}")
+        {
+            Assignment = [.. Enumerable.Repeat(replicas, 4)],
+        };
         await queries.Admin.CreateTopics([topic], ClusterQueries.ChangeTimeoutMs);
         await queries.Shard.Delay(SpreadMs);
         if (machine.Running?.Directories.Any(static it => it.IsOffline) == true)

@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.Linq;
 using Testbed.Foundation;
 using Testbed.Maintenance.Procedures;
 using Testbed.Maintenance.Stops;

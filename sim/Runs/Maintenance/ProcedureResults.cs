@@ -51,11 +51,16 @@ internal sealed class ProcedureResults(MaintenanceStage stage, Cluster cluster, 
         return own ?? (IsAlone && HasNote($" {task.Name} {node} ") ? "it has left its note" : null);
     }
 
-    /// <summary>Describes the metadata that a dry run must leave alone.</summary>
+    /// <summary>
+    /// Describes the metadata that a dry run must leave alone, without the controller's own.
+    /// </summary>
     public List<string> Shape() =>
     [
-        .. Partitions.Select(static it => string.Join(',', it.Replicas)),
-        .. Image.AllConfigs.SelectMany(static it => it.Value, static (resource, it) => $"{resource.Key} {it}"),
+        .. cluster.Plan.Topics.SelectMany(it => Image.Topic(it.Name)?.Partitions ?? [])
+            .Select(static it => string.Join(',', it.Replicas)),
+        .. Image.AllConfigs
+            .Where(it => it.Key.Type == ConfigResourceType.Broker || Image.Topic(it.Key.Name) is not null)
+            .SelectMany(static it => it.Value, static (resource, it) => $"{resource.Key} {it}"),
         .. Image.Brokers.Select(static it => $"broker {it.Id}"),
         .. stage.Stops.Voters().Select(static it => $"voter {it}"),
     ];
@@ -86,7 +91,7 @@ internal sealed class ProcedureResults(MaintenanceStage stage, Cluster cluster, 
         && !cluster.Machines.Exists(static it => it.LacksSpace);
 
     private string? OfThrottles() =>
-        HasCalmSettings && stage.Throttles.Changed() is { } throttle ? $"it has not put back {throttle}" : null;
+        HasCalmSettings && stage.Throttles.Changed() is { } lost ? $"it has not put back {lost}" : null;
 
     private string? OfVote(int node) =>
         stage.ListenerOf(node) is not null && !stage.Stops.Voters().Contains(node) ? "it is no voter" : null;

@@ -107,8 +107,8 @@ internal sealed class ProceduresEnd(MaintenanceStage stage, Cluster cluster)
         {
             StopCause.LastCopy => Replicas(node).Any(static it => it.Replicas.Count == 1)
                 || stage.Machines.Rotten.Unrepaired is not null,
-            StopCause.TooFewBrokers =>
-                brokerCount == 0 || partitions.Any(it => it.Replicas.Except(it.AddingReplicas).Count() > brokerCount),
+            StopCause.TooFewBrokers => brokerCount == 0
+                || partitions.Any(it => it.Replicas.Except(it.AddingReplicas).Count() > brokerCount),
             StopCause.LosesRack => Replicas(node).Any(it => NeedsRackOf(node, it)),
             StopCause.NoRoom => cluster.Machines.Exists(it => it.Node.Id.Value != node && it.LacksSpace),
             StopCause.TooFewVoters => voters.Contains(node) && voters.Count < 3,

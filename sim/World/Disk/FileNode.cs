@@ -42,8 +42,8 @@ internal sealed class FileNode(long id) : DiskNode(id)
     public long ModifiedMs { get; set; }
 
     /// <summary>
-    /// The time of the last write by the world's clock, which never goes back. The replay of a journal does not
-    /// count, because it also reaches the files of a replica that is no longer used.
+    /// The time of the last write by the world's clock, which never goes back. The replay of a journal does
+    /// not count, because it also reaches the files of a replica that is no longer used.
     /// </summary>
     internal Instant WrittenAt { get; set; }
 

@@ -1,5 +1,6 @@
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Sim.Oracles;
 using Testbed.Sim;
 using Xunit;
 

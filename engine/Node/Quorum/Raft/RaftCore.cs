@@ -267,7 +267,9 @@ internal sealed record ReplicaSettings(string ClusterId, ReplicaKey Key, RaftTim
     /// <summary>True if a newcomer founds no cluster by itself.</summary>
     internal bool OnlyJoins { get; init; }
 
-    /// <summary>The lowest epoch of an election with the log of the start; see <see cref="EpochSkip"/>.</summary>
+    /// <summary>
+    /// The lowest epoch of an election with the log of the start; see <see cref="EpochSkip"/>.
+    /// </summary>
     internal LeaderEpoch FirstElection { get; init; }
 
     /// <summary>An earlier process has seen that all records below this offset are committed.</summary>

@@ -92,7 +92,9 @@ internal sealed record ChangeRole(RaftRole Role, LeaderEpoch Epoch, NodeId Leade
 /// </summary>
 internal sealed record RememberLeader(NodeId Leader, VoterEndpoint Endpoint) : RaftEffect;
 
-/// <summary>Stop the node, because this leader lacks records that the replica knows to be committed.</summary>
+/// <summary>
+/// Stop the node, because this leader lacks records that the replica knows to be committed.
+/// </summary>
 internal sealed record RefuseLeader(NodeId Leader) : RaftEffect;
 
 /// <summary>

@@ -139,6 +139,23 @@ public sealed class StoreConflictTests
     }
 
     [Fact]
+    public void A_clone_from_an_archive_deletes_nothing_of_its_stopped_original_before_a_decision()
+    {
+        var (clone, keys) = (Copy(), _original.SegmentKeys);
+        clone.Node.World.Nodes.First().Disks.ToList().ForEach(static disk => disk.UnpackCount++);
+
+        Start(clone).DeleteTopic();
+        Start(clone).Node.RunForMs(30_000);
+
+        Assert.Equal(keys, _original.SegmentKeys);
+        Assert.Equal([Conflict], clone.Troubles);
+        Continue(clone, StoreDecision.Original);
+        Run(clone);
+        Assert.Empty(clone.Troubles);
+        Assert.Empty(clone.SegmentKeys);
+    }
+
+    [Fact]
     public void The_original_gets_back_what_a_clone_has_dropped_right_after_its_start()
     {
         var clone = Start(Copy());

@@ -79,7 +79,7 @@ public sealed class CopiedDiskTests
 
         var copy = bench.Add(14, Controllers, disks);
         bench.Until(() => copy.Problem is not null || copy.IsBooted);
-        Assert.Contains("no other replica can lead partitions such as t-0", copy.Problem);
+        Assert.Contains("has run since these directories were saved or copied: data, more", copy.Problem);
 
         bench.Crash(14);
         bench.FirstDisk(14).Tamper(RefusedCopy.FileName, null);
