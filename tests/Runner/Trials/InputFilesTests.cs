@@ -86,14 +86,20 @@ public sealed class InputFilesTests : IDisposable
     [InlineData("id, to\r1, 'a,b'\r", "2={'id':'1','to':'a,b'}")]
     [InlineData("name\n'a;b'", "2={'name':'a;b'}")]
     [InlineData("id;Price, EUR\n1;2,5", "2={'id':'1','Price, EUR':'2,5'}")]
-    public void Each_row_of_a_CSV_file_is_an_object(string text, string records) =>
-        Assert.Equal(records, Shown(Files().Topic("orders", Save("in.csv", text)).Lines));
+    [InlineData("Name, first;Sum, EUR\nA, B;1,5", "2={'Name, first':'A, B','Sum, EUR':'1,5'}")]
+    [InlineData("sep=;\na,b;c,d\n1,2;3,4", "3={'a,b':'1,2','c,d':'3,4'}")]
+    [InlineData("a,b\tc,d\n1,2\t3,4", "2={'a,b':'1,2','c,d':'3,4'}", "in.tsv")]
+    [InlineData("Last, first\nDoe, Jane", "2={'Last, first':'Doe, Jane'}", "in.TSV")]
+    public void Each_row_of_a_CSV_file_is_an_object(string text, string records, string name = "in.csv") =>
+        Assert.Equal(records, Shown(Files().Topic("orders", Save(name, text)).Lines));
 
     [Theory]
     [InlineData("a,b\n1,2\n1,2,3", "line 3 has 3 fields")]
     [InlineData("a,b\n1,'2\n3,4", "quotes of the row in line 2")]
     [InlineData("a,a\n1,2", "has 'a' twice")]
     [InlineData("a,,c\n1,2,3", "column 2 has no name")]
+    [InlineData(",a\n0,1", "index=False")]
+    [InlineData("a,b;c,d\n1,2;3,4", "semicolons or commas")]
     [InlineData("a,b\n1,K\uFFFDln", "line 2 is not UTF-8")]
     public void A_broken_CSV_file_is_refused(string text, string words) => Assert.Contains(
         words, Assert.Throws<CommandException>(() => Files().Topic("orders", Save("in.csv", text))).Message);

@@ -14,21 +14,22 @@ namespace Testbed.Runner.Commands.Test;
 /// <summary>Turns each row of a CSV file into a JSON object with the names of its heading.</summary>
 internal static class CsvInput
 {
-    /// <summary>If several fit alike, the first wins, because texts and numbers often have a comma.</summary>
-    private static readonly char[] Delimiters = ['\t', ';', ','];
+    /// <summary>If none fits, the first wins, because texts and numbers often have a comma.</summary>
+    private static readonly OrderedDictionary<char, string> Delimiters =
+        new() { ['\t'] = "tabs", [';'] = "semicolons", [','] = "commas" };
 
     public static bool IsCsvFile(string path) =>
         Path.GetExtension(path).ToLowerInvariant() is ".csv" or ".tsv";
 
     /// <summary>Returns the records with their lines in the file, but without their numbers.</summary>
     /// <exception cref="CommandException">The file is broken.</exception>
-    public static List<InputLine> RecordsOf(string text)
+    public static List<InputLine> RecordsOf(string path, string text)
     {
         if (UndecodedText.InText(text) is { } mistake)
         {
             throw new CommandException(mistake);
         }
-        var rows = Delimiters.Select(delimiter => RowsOf(text, delimiter)).MaxBy(Fitness)!;
+        var rows = RowsOf(text, DelimiterOf(path, text));
         if (rows.Find(static row => row.IsBroken) is { } broken)
         {
             throw new CommandException($"the quotes of the row in line {broken.Line} do not match. Put such "
@@ -40,6 +41,35 @@ internal static class CsvInput
         }
         var names = NamesOf(rows[0]);
         return [.. rows.Skip(1).Select(row => new InputLine(0, row.Line, ObjectOf(names, row)))];
+    }
+
+    private static char DelimiterOf(string path, string text)
+    {
+        if (text is ['s', 'e', 'p', '=', not ('\r' or '\n' or '"') and var named, '\r' or '\n', ..])
+        {
+            return named;
+        }
+        if (path.EndsWith(".tsv", StringComparison.OrdinalIgnoreCase))
+        {
+            return '\t';
+        }
+        var readings = Delimiters.Keys.ToDictionary(static it => it, it => RowsOf(text, it));
+        var fitting = Delimiters.Keys.Where(it => Fitness(readings[it]) is (true, true, _)).ToList();
+
+        // Commas that all have a blank after them belong to names such as "Price, EUR".
+        if (fitting is [var other, .., ','] && readings[other][0].Fields.SelectMany(
+                static name => name.Split(',').Skip(1)).All(static rest => rest.StartsWith(' ')))
+        {
+            fitting.Remove(',');
+        }
+        return fitting switch
+        {
+            [] => Delimiters.Keys.MaxBy(it => Fitness(readings[it])),
+            [var only] => only,
+            _ => throw new CommandException(
+                $"its delimiters may be {string.Join(" or ", fitting.Select(static it => Delimiters[it]))}. "
+                    + "Add the first line 'sep=;' or 'sep=,', or name a file with tabs *.tsv."),
+        };
     }
 
     /// <summary>The right delimiter splits the heading, and gives each row as many fields.</summary>
@@ -84,8 +114,8 @@ internal static class CsvInput
         var names = heading.Fields[..(Array.FindLastIndex(heading.Fields, static it => it is not "") + 1)];
         if (Array.IndexOf(names, "") is >= 0 and var index)
         {
-            throw new CommandException(
-                $"column {index + 1} has no name in the heading, line {heading.Line}.");
+            throw new CommandException($"column {index + 1} has no name in the heading, line {heading.Line}. "
+                + "Name it or remove it. With pandas, save the file with index=False.");
         }
         return names.CountBy(static it => it).FirstOrDefault(static it => it.Value > 1).Key is { } twice
             ? throw new CommandException($"the heading in line {heading.Line} has '{twice}' twice. If the "

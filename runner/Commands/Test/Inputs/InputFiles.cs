@@ -102,7 +102,7 @@ internal sealed class InputFiles(
         if (file is not null && CsvInput.IsCsvFile(path) && !hasSeparators)
         {
             using var csv = new StreamReader(file);
-            return CsvInput.RecordsOf(csv.ReadToEnd());
+            return CsvInput.RecordsOf(path, csv.ReadToEnd());
         }
         var reader = RecordFormatFlags.Open(file ?? standardInput);
         var lines = new List<ReadOnlyMemory<byte>>();
