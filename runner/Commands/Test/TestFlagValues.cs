@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
+using System.IO;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -88,6 +89,11 @@ internal static class TestFlagValues
         Require(
             hasTarget && file is not "" && method.All(char.IsAsciiLetter),
             $"--post '{text}' must be /path=file or URL=file, such as /orders=orders.jsonl.");
+
+        // Without a file, the end of a secret in the URL would be reported as one.
+        Require(
+            Path.Exists(file) || file is "-" || !SecretForms.In(text).Exists(it => it.End > sign),
+            $"--post '{SecretForms.Hide(text)}' must end with =FILE, and that file must exist.");
         return new(method.ToUpperInvariant(), words[^1], file, files.Bodies(file));
     }
 

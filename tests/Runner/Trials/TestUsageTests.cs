@@ -139,6 +139,21 @@ public sealed class TestUsageTests : IDisposable
         Assert.Empty(result["tests"]!.AsArray());
     }
 
+    [Theory]
+    [InlineData("--post http://localhost/a?token=Zq04 -- sh", "must end with =FILE")]
+    [InlineData("--post http://app:ab=Zq04@localhost/a -- sh", "must end with =FILE")]
+    [InlineData("--file YAML", "line 3: no anchor")]
+    public async Task A_mistake_does_not_repeat_a_secret(string line, string words)
+    {
+        var file = _folder.PathOf("a.yaml");
+        await File.WriteAllTextAsync(file, "command: sh\nenv:\n  DB_PASSWORD: *Zq04\n");
+
+        var text = (await Run($"--json {line.Replace("YAML", file)}")).Text;
+
+        Assert.DoesNotContain("Zq04", text);
+        Assert.Contains(words, text);
+    }
+
     [Fact]
     public async Task One_name_does_not_fit_several_tests()
     {

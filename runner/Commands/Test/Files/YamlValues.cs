@@ -52,6 +52,13 @@ internal sealed class YamlValues(string path)
         {
             stream.Load(parser);
         }
+        catch (AnchorNotFoundException)
+        {
+            // The library's message has the name, which may be a password.
+            throw Mistake(
+                LineOfUnknownAlias(text),
+                "no anchor has the name after the *. If that is text, put the value in quotes.");
+        }
         catch (Exception error) when (error is YamlException or InvalidOperationException)
         {
             var line = (error as YamlException)?.Start.Line ?? parser.Current?.End.Line ?? 1;
@@ -63,7 +70,6 @@ internal sealed class YamlValues(string path)
             var isNext = tab >= 0
                 && lines.Take(tab).Skip(readCount).All(static it => it.Trim() is "" or ['#', ..]);
             line = isNext && error.GetType() != typeof(YamlException) ? tab + 1 : line;
-            line = error is AnchorNotFoundException ? LineOfUnknownAlias(text) : line;
             var source = lines.ElementAtOrDefault((int)line - 1) ?? "";
             throw Mistake(line, $"{error.Message.TrimEnd('.')}. {AdviceFor(error, source)}");
         }
