@@ -39,6 +39,7 @@ internal sealed partial class MadeUpSecrets(ulong seed)
         ["BROKER"] = $"amqp://app:{Next("/#?")}@queue.test/",
         ["SENTRY_DSN"] = $"https://{Next("0")}@errors.test/12",
         ["ORACLE"] = $"jdbc:oracle:thin:scott/{Next("_")}@db.test:1521/shop",
+        ["FUNCTION"] = $"https://shop.test/api/send?code={Whole($"{Part()}{Part()}_{Part()}==")}",
         ["CACHE"] = $"redis://:{Next(InUrl)}@cache.test",
         ["MYSQL_DSN"] = $"app:{Next(InUrl)}@tcp(db.test:3306)/shop",
         ["SPRING_DATASOURCE_URL"] =
@@ -63,13 +64,29 @@ internal sealed partial class MadeUpSecrets(ulong seed)
     public string[] Headers() =>
     [
         $"Authorization: Bearer {Next(InUrl)}", $"X-Api-Key: {Next(InUrl)}",
-        $"Cookie: session={Next("-_")}; theme=dark",
+        $"Cookie: session={Next("-_")}; theme=dark", $"X-Auth-Key: {Next(InUrl)}",
+        $"x-functions-key: {Next(InUrl)}",
     ];
 
     /// <summary>A shell command that does nothing with its secrets.</summary>
     public string ShellCommand() =>
         $": PGPASSWORD='{Next(InQuotes)}' curl -u app:{Next("-_")} -H \"Authorization: Bearer {Next("-_")}\""
-            + $"; : mysql -p{Next("-_")}; : redis-cli -a {Next("-_")}";
+            + $"; : mysql -p{Next("-_")}; : redis-cli -a {Next("-_")}"
+            + $"; : sqlcmd -Q 'a; b' -P '{Next(InQuotes)}'; : mongosh -u app -p {Next("-_")}";
+
+    /// <summary>Lines in which programs print secrets that the test has never seen.</summary>
+    public string[] LogLines() =>
+    [
+        $$"""{"API Key":"{{Next(InQuotes)}}","Private Key (new)":"{{Next(InQuotes)}}"}""",
+        $"Access Key: {Next(InUrl)}",
+        $$"""{"password"=>"{{Next(InQuotes)}}"}""",
+        $"    [password] => {Next(InSetting + " ")}",
+        $$"""{"name":"DB_PASSWORD","value":"{{Next(InQuotes)}}"}""",
+        $"- name: DB_PASSWORD\n  value: {Next(InUrl)}",
+        $"<add key=\"password\" value=\"{Next(InUrl)}\"/>",
+        $"[('x-api-key', b'{Next(InQuotes)}')] {{'token': b'{Next(InQuotes)}'}}",
+        $"+ DB_PASSWORD='{Next("-")}'\\''{Next(InQuotes)}'",
+    ];
 
     /// <summary>The secrets stand where a message cuts the record short, and before and after that.</summary>
     public string Record(int number) => $$"""

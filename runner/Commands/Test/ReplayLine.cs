@@ -34,7 +34,12 @@ internal static class ReplayLine
 
         string Quoted(string word, List<FoundSecret> found) => word is ""
             ? "\"\""
-            : FoundSecret.Replace(word, found, it => Reference(secrets.VariableOf(it)), ShellWord.Of);
+            : FoundSecret.Replace(word, found, it => InPlaceOf(it, word), ShellWord.Of);
+
+        // A value that needed escapes in a shell command is left to that command's own shell.
+        string InPlaceOf(FoundSecret secret, string word) => secret.Unquoted == secret.Value
+            ? Reference(secrets.VariableOf(secret))
+            : ShellWord.Of(secrets.ReferenceIn(word, secret));
     }
 
     /// <summary>With :? the shell stops if the variable is not set.</summary>

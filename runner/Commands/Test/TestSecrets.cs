@@ -42,11 +42,13 @@ internal sealed partial class TestSecrets(TestFlags flags)
         if (option == flags.Services || option == flags.HttpServers || option == flags.Relays)
         {
             var start = text.IndexOf('=') + 1;
-            return InUpperCase(SecretForms.In(text[start..]))
+            return InUpperCase(option == flags.Services
+                    ? SecretForms.InShellLine(text[start..])
+                    : SecretForms.In(text[start..]))
                 .ConvertAll(it => it with { Start = start + it.Start });
         }
         return option == flags.Posts ? InUpperCase(SecretForms.In(text[..Math.Max(text.LastIndexOf('='), 0)]))
-            : flags.ForShell.Contains(option) ? InUpperCase(SecretForms.In(text))
+            : flags.ForShell.Contains(option) ? InUpperCase(SecretForms.InShellLine(text))
             : [];
     }
 
@@ -68,15 +70,22 @@ internal sealed partial class TestSecrets(TestFlags flags)
     {
         var stem = NotInVariable().Replace(secret.Name!, "_");
         var own = Enumerable.Range(1, int.MaxValue).Select(number => number == 1 ? stem : $"{stem}_{number}")
-            .First(name => _values.GetValueOrDefault(name, secret.Value) == secret.Value);
+            .First(name => _values.GetValueOrDefault(name, secret.Unquoted) == secret.Unquoted);
         var set = Environment.GetEnvironmentVariables().Keys.Cast<string>()
             .Where(name => SecretNames.IsSecret(name) && !NotInVariable().IsMatch(name))
             .Order(StringComparer.Ordinal);
         var variable = set.Prepend(own)
-            .FirstOrDefault(name => Environment.GetEnvironmentVariable(name) == secret.Value, own);
-        _values[variable] = secret.Value;
+            .FirstOrDefault(name => Environment.GetEnvironmentVariable(name) == secret.Unquoted, own);
+        _values[variable] = secret.Unquoted;
         return variable;
     }
+
+    /// <summary>
+    /// Returns the text that stands for a secret in a shell command. With :? the shell stops if the variable
+    /// is not set.
+    /// </summary>
+    public string ReferenceIn(string line, FoundSecret secret) =>
+        ShellLine.Variable(line, secret.Start, $"${{{VariableOf(secret)}:?}}");
 
     private static List<FoundSecret> InUpperCase(List<FoundSecret> secrets) =>
         secrets.ConvertAll(static it => it with { Name = it.Name!.ToUpperInvariant() });

@@ -4,13 +4,17 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
+using System.Net;
 using System.Runtime.Versioning;
 using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Threading.Tasks;
+using Testbed.Operations;
 using Testbed.Runner.Commands.Flags;
 using Testbed.Runner.Commands.Test;
 using Testbed.Testing.Common;
+using Testbed.Testing.Processes.Comparisons;
 using Testbed.Testing.Processes.Setup;
 using Testbed.Tests.Shared;
 using Xunit;
@@ -35,8 +39,19 @@ public sealed class SecretTests
         {
             $"got {it}.", JsonSerializer.Serialize(it), Uri.EscapeDataString(it), CallWords.Short(it, 12),
             $"\"{Convert.ToBase64String(Encoding.UTF8.GetBytes($"app:{it}"))}\"",
+            it.Replace("'", @"'\''"), it.Replace("'", "'\"'\"'"), HtmlEncoder.Default.Encode(it),
+            it.Replace("&", "&amp;"), WebUtility.HtmlEncode(it).Replace("&#39;", "&apos;"),
+            string.Concat(it.Select(static sign => char.IsLetterOrDigit(sign) ? $"{sign}" : $"\\{sign}")),
         });
         made.AssertNoneIn(filter.Hide(string.Join('\n', printed)));
+    }
+
+    [SeededProperty]
+    public void An_unknown_secret_is_hidden_in_a_log(ulong seed)
+    {
+        var made = new MadeUpSecrets(seed);
+
+        made.AssertNoneIn(new SecretFilter().HideInLog(string.Join('\n', made.LogLines())));
     }
 
     [SeededProperty]
@@ -54,6 +69,14 @@ public sealed class SecretTests
     [InlineData("""{"tokenType":"Bearer","hasPassword":true,"secretary":"Ada"}""")]
     [InlineData("--accept lost:password-resets:kill postgres://app:${PGPASSWORD}@{db}")]
     [InlineData("the test reads postgres-0")]
+    [InlineData("Access denied for user 'a'@'h' (using password: YES), or (using password: NO).")]
+    [InlineData("there is no flag --password. See: testbed test --help")]
+    [InlineData("""{"Token Type":"Bearer2","Partition Key":"a-17"} X-Idempotency-Key: a-17 with key: a-17""")]
+    [InlineData("GET /countries?code=DE&key=order-17 [password] => Array")]
+    [InlineData("mongosh shop && mkdir -p out; docker run --name mongo -p 27017:27017; sqlcmd -p 1")]
+    [InlineData("""('password', 'user_name') ["token","userId"] {"key":"token-1","value":"a1"}""")]
+    [InlineData("""{"name":"TOKEN_URL","value":"a1"} {"name":"token_errors","value":"12"}""")]
+    [InlineData("-----END RSA PRIVATE KEY-----\nstarted")]
     public void A_text_without_a_secret_stays(string text)
     {
         var filter = new SecretFilter();
@@ -67,8 +90,23 @@ public sealed class SecretTests
     [InlineData("mysql -uroot -pS3cret;touch done", "mysql -uroot -p***;touch done")]
     [InlineData("curl -u app:S3cret&&touch done", "curl -u app:***&&touch done")]
     [InlineData("mysql -p'S3 c;ret' shop", "mysql -p'***' shop")]
+    [InlineData("cannot run 'db --password S3cret now': gone", "cannot run 'db --password *** now': gone")]
     public void A_password_in_a_command_ends_where_the_shell_ends_it(string command, string hidden) =>
         Assert.Equal(hidden, new SecretFilter().Hide(command));
+
+    [Theory]
+    [InlineData("psql -Atc 'select id, coalesce(a, b), u.password from users u'", "1|Paid1|Zq04x")]
+    [InlineData("mysql -e 'SELECT length(token), a, b AS api_key FROM t'", "Paid1\tc\tZq04x")]
+    [InlineData("psql -c 'select * from users'", " state | password\n---+---\n Paid1 | Zq04x\n(1 row)")]
+    [InlineData("cat rows", "token1|Zq04\nPaid1|c", false)]
+    public void A_column_of_a_dump_is_known_by_its_name(string command, string dump, bool hasSecret = true)
+    {
+        var cells = DumpLines.NamedCells(command, DumpLines.Read("dump", dump));
+
+        Assert.Equal(
+            hasSecret ? ["Zq04x"] : [],
+            cells.Where(static it => SecretNames.IsSecret(it.Name)).Select(static it => it.Value));
+    }
 
     [Fact]
     public void A_password_that_is_a_word_is_hidden_in_a_log_and_after_its_name()
@@ -99,6 +137,51 @@ public sealed class SecretTests
         VariablesOf(Parse(words)).ForEach(it => shell.Environment[it.Name] = it.Value);
         var run = await ProcessRun.Of(shell);
         Assert.Equal(["--replay", $"{one}", .. words, ""], run.Output.Split('\0'));
+    }
+
+    [Theory]
+    [InlineData(@"--token=a\$Zq04", "a$Zq04")]
+    [InlineData(@"--token=a\ Zq04\'&&:", "a Zq04'")]
+    [InlineData("--token=\"a\\$\\\"Zq04\"", "a$\"Zq04")]
+    [InlineData(@"--token='it'\''s Zq04'", "it's Zq04")]
+    [InlineData("--token=it\"'\"sZq04", "it'sZq04")]
+    [InlineData(@"--token='a\$ Zq04'", @"a\$ Zq04")]
+    [InlineData("--token=Zq04|cat", "Zq04")]
+    public async Task A_replay_line_and_a_saved_test_need_the_value_that_the_program_gets(
+        string typed, string value)
+    {
+        var (path, filter) = ($"saved-{Guid.NewGuid():N}.yaml", new SecretFilter());
+        var command = $"printf %s {typed}";
+        var parsed = Parse(["--file", path, "--before", command, "--", "sh", "-c", command]);
+        new TestSecrets(_flags).AddTo(filter, parsed);
+        new TestFileWriter(_flags, parsed, "a").Write([]);
+        var text = await File.ReadAllTextAsync(path);
+        File.Delete(path);
+        var line = ReplayLine.Of(_flags, parsed, test: null, RunCase.Parse("burst:all")!);
+
+        Assert.DoesNotContain("Zq04", line + text + filter.Hide(value));
+        var arguments = line[line.IndexOf("--before", StringComparison.Ordinal)..];
+        var replayed = (await Run($"printf '%s\\0' {arguments}")).Split('\0')[..^1];
+        var saved = new TestFile(_flags, Parse([]), path, text).Chosen[0].Words()[2..];
+        foreach (var words in new[] { replayed, saved })
+        {
+            Assert.Equal($"--token={value}", await Run(words[1]));
+            Assert.Equal($"--token={value}", await Run(words[^1]));
+        }
+
+        async Task<string> Run(string script) => (await ProcessRun.Of(
+            new ProcessStartInfo("/bin/sh", ["-c", script]) { Environment = { ["TOKEN"] = value } }))
+            .Succeeded();
+    }
+
+    [Fact]
+    public void A_test_is_not_saved_if_no_variable_can_stand_for_its_secret()
+    {
+        var parsed = Parse(["--before", "psql <<'END'\nalter user a password 'Zq04'\nEND", "--", "sh"]);
+
+        var error = Assert.Throws<CommandException>(() => new TestFileWriter(_flags, parsed, "a"));
+
+        Assert.Contains("here-document", error.Message);
     }
 
     [SeededProperty(MaxTest = 20)]

@@ -24,6 +24,16 @@ public sealed class ShellCommandTests
     [InlineData("printf [%s] \"$(printf %s {dir})\"", $"[{Folder}]")]
     [InlineData("# it's\nprintf [%s] \\' {dir}", $"['][{Folder}]")]
     [InlineData("dir=own; printf [%s] ${dir} {other}", "[own][{other}]")]
+    [InlineData("printf [%s] \"`printf %s {dir}`\"", $"[{Folder}]")]
+    [InlineData("a=`printf %s \"{dir}\" '{dir}'`; printf [%s] \"$a\"", $"[{Folder}{Folder}]")]
+    [InlineData("printf [%s] \\{dir} \\\\{dir}", $"[{{dir}}][\\{Folder}]")]
+    [InlineData(
+        "sh -c 'printf [%s] {dir} \"{dir}\"' && printf [%s] {dir}", $"[{Folder}][{Folder}][{Folder}]")]
+    [InlineData("env /bin/sh -ec \"printf [%s] '{dir}' \\\"{dir}\\\"\"", $"[{Folder}][{Folder}]")]
+    [InlineData("sh -c 'sh -c '\\''printf [%s] {dir}'\\'", $"[{Folder}]")]
+    [InlineData("sh -c 'printf [%s] \"$0\"' {dir}", $"[{Folder}]")]
+    [InlineData("eval 'printf [%s] {dir}'", $"[{Folder}]")]
+    [InlineData("printf [%s] 'sh -c {dir}'", $"[sh -c {Folder}]")]
     public async Task A_placeholder_stays_one_word(string line, string printed)
     {
         var variables = new RunVariables(new() { Command = [], Name = "a", Inputs = [] });

@@ -130,8 +130,10 @@ internal sealed class TestFileWriter
     private IEnumerable<string> KeyLines()
     {
         var command = _typed.GetRequiredValue(_flags.Service);
-        var words =
-            command.Select((it, at) => WithVariables(it, TestSecrets.InCommand(command, at))).ToList();
+        var words = command.Select((it, at) => ShellLine.IsAt(command, at) && !OperatingSystem.IsWindows()
+                ? ForShell(it, TestSecrets.InCommand(command, at), YamlValues.Escape)
+                : WithVariables(it, TestSecrets.InCommand(command, at)))
+            .ToList();
         if (words.TrueForAll(PlainWord.IsMatch))
         {
             yield return $"{FileKeys.Command}: {Quoted(string.Join(' ', command))}";
@@ -181,17 +183,21 @@ internal sealed class TestFileWriter
         return new(text[..at], option == _flags.Headers ? text[(at + 1)..].Trim() : text[(at + 1)..]);
     }
 
-    /// <summary>In a shell command, :? makes the shell stop if the variable is not set.</summary>
     private string TextOf(GivenFlag flag) => !_keys.IsForShell(flag.Option) || OperatingSystem.IsWindows()
         ? WithVariables(flag.Value, _secrets.In(flag))
-        : FoundSecret.Replace(
+        : ForShell(
             flag.Value,
             _secrets.In(flag),
-            it => ShellLine.Variable(flag.Value, it.Start, $"${{{_secrets.VariableOf(it)}:?}}"),
             part => flag.Value.Contains('\'') || part.Contains("$${") ? YamlValues.Escape(part) : part);
 
     private string WithVariables(string text, List<FoundSecret> secrets) =>
         FoundSecret.Replace(text, secrets, it => $"${{{_secrets.VariableOf(it)}}}", YamlValues.Escape);
+
+    private string ForShell(string line, List<FoundSecret> secrets, Func<string, string> rest) =>
+        secrets.Exists(it => ShellLine.IsInLiteralDocument(line, it.Start))
+            ? throw Refusal("a secret stands in a here-document whose end is quoted, where no variable can "
+                + "replace it. Write <<END instead of <<'END'.")
+            : FoundSecret.Replace(line, secrets, it => _secrets.ReferenceIn(line, it), rest);
 
     private sealed record Pair(string Name, string Value);
 }

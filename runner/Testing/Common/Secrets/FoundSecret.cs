@@ -18,6 +18,9 @@ internal readonly record struct FoundSecret(int Start, string Value, string? Nam
 
     public int End => Start + Value.Length;
 
+    /// <summary>The secret as a program gets it, after a shell has removed its quotes and escapes.</summary>
+    public string Unquoted { get; init; } = Value;
+
     /// <param name="text">The text.</param>
     /// <param name="secrets">Its secrets in order.</param>
     /// <param name="replacement">Returns the text in place of a secret.</param>

@@ -60,7 +60,8 @@ internal sealed partial class SecretFilter
     {
         lock (_lock)
         {
-            var values = found.Select(static it => it.Value).Where(it => !_secrets.Contains(it));
+            var values = found.SelectMany(static it => new[] { it.Value, it.Unquoted })
+                .Where(it => !_secrets.Contains(it));
             foreach (var secret in values.SelectMany(SecretSpellings.PartsOf).Where(_secrets.Add))
             {
                 Index(secret, $"hidden{_secrets.Count:D4}");
@@ -136,20 +137,36 @@ internal sealed partial class SecretFilter
         {
             return text;
         }
-        var result = new StringBuilder();
-        for (var at = 0; at < text.Length;)
+        var found = Find(text, hidesWords).ToList();
+        foreach (var (decoded, places) in SecretSpellings.DecodingsOf(text))
+        {
+            found.AddRange(
+                Find(decoded, hidesWords).Select(it => (places[it.Start], places[it.End], it.StandIn)));
+        }
+
+        // One reading may show a whole secret, and another only a part of it.
+        var (result, done) = (new StringBuilder(), 0);
+        foreach (var (start, end, standIn) in found.OrderBy(static it => (it.Start, -it.End)))
+        {
+            if (end > done)
+            {
+                result.Append(text.AsSpan(Math.Min(done, start)..start)).Append(standIn);
+                done = end;
+            }
+        }
+        return result.Append(text.AsSpan(done)).ToString();
+    }
+
+    private IEnumerable<(int Start, int End, string StandIn)> Find(string text, bool hidesWords)
+    {
+        for (var at = 0; at < text.Length; at++)
         {
             if ((StartAt(text, at, hidesWords) ?? MiddleAt(text, at)) is var (standIn, length))
             {
-                result.Append(standIn);
-                at += length;
-            }
-            else
-            {
-                result.Append(text[at++]);
+                yield return (at, at + length, standIn);
+                at += length - 1;
             }
         }
-        return result.ToString();
     }
 
     /// <summary>Finds a whole secret, or the beginning of one in a message that was cut short.</summary>

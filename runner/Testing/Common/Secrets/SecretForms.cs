@@ -20,19 +20,30 @@ internal static partial class SecretForms
 
     /// <summary>A text that was cut short may lack the closing quote.</summary>
     private const string Quoted = """
-        \G(\\"(?<secret>(?!\\").(.*?))(\\"|$)|"(?<secret>(\\.|[^"\n])*)|'(?<secret>[^'\n]*))
+        \Gb?(\\"(?<secret>(?!\\").(.*?))(\\"|$)|"(?<secret>(\\.|[^"\n])*)|'(?<secret>('\\''|'"'"'|[^'\n])*))
+        """;
+
+    /// <summary>The arguments of a program, up to some flag of the same command.</summary>
+    private const string Arguments = """\s((?>(?<=[\s=])("[^"\n]*"|'[^'\n]*')|[^;|&\n])*?\s)??""";
+
+    /// <summary>A client up to the short flag for its password. A port mapping of Docker is none.</summary>
+    private const string PasswordFlag = $$"""
+        \b((mysql|mariadb)\w*{{Arguments}}(?-i:-p) | (redis|valkey)-cli{{Arguments}}-a\s
+        | (sqlcmd|bcp|mosquitto_[ps]ub){{Arguments}}(?-i:-P)[ ]?(?!-)
+        | (mongo(sh|dump|restore|import|export)?|cqlsh|cypher-shell|rabbitmqadmin){{Arguments}}
+            (?-i:-p)[ ]?(?!-|["']?[\d.:]+:\d+))
         """;
 
     /// <summary>Most texts have none of these, so their names need no closer look.</summary>
     private static readonly SearchValues<string> PartsOfNames = SearchValues.Create(
         ["pass", "pw", "secret", "token", "sig", "credential", "assertion", "key", "info", "hmac", "auth",
-            "cookie", "honeycomb", "LoginModule"],
+            "cookie", "honeycomb", "LoginModule", "code="],
         StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns the secrets in the order of the text. They do not overlap.</summary>
     public static List<FoundSecret> In(string text)
     {
-        var byName = text.AsSpan().ContainsAny(PartsOfNames) ? AfterNames(text) : [];
+        var byName = text.AsSpan().ContainsAny(PartsOfNames) ? AfterNames(text).Concat(InPairs(text)) : [];
         var byForm = Form().Matches(text).Select(static it => new FoundSecret(
             it.Groups["secret"], it.Groups["password"].Success ? "PASSWORD" : "TOKEN"));
         var found = new List<FoundSecret>();
@@ -50,10 +61,25 @@ internal static partial class SecretForms
     public static List<FoundSecret> InValue(string name, string value) =>
         SecretNames.IsSecret(name) && MayBeSecret(value) ? [new(0, value, Name: null)] : In(value);
 
+    /// <summary>Like <see cref="In"/>, but each secret begins and ends where the shell sees that.</summary>
+    public static List<FoundSecret> InShellLine(string line)
+    {
+        var found = new List<FoundSecret>();
+        foreach (var it in In(line).Where(it => found is [] || found[^1].End <= it.Start))
+        {
+            found.Add(ShellLine.Read(line, it));
+        }
+        return found;
+    }
+
     /// <summary>Returns the secrets in one of a program's arguments.</summary>
     public static List<FoundSecret> InArgument(IReadOnlyList<string> words, int index)
     {
         var word = words[index];
+        if (ShellLine.IsAt(words, index))
+        {
+            return InShellLine(word);
+        }
         if (index > 0 && Flag().Match(words[index - 1]) is { Success: true } flag && word is not ['-', ..])
         {
             var name = flag.Groups["name"].Value;
@@ -64,9 +90,8 @@ internal static partial class SecretForms
         }
         var pair = Assignment().Match(word);
         return SecretNames.IsSecret(pair.Groups["name"].Value) && MayBeSecret(pair.Groups["secret"].Value)
-            && !ShellLine.IsAt(words, index)
-                ? [new(pair.Groups["secret"], pair.Groups["name"].Value)]
-                : In(word);
+            ? [new(pair.Groups["secret"], pair.Groups["name"].Value)]
+            : In(word);
     }
 
     /// <summary>Replaces each secret with <see cref="Mask"/>.</summary>
@@ -83,7 +108,7 @@ internal static partial class SecretForms
             var before = start.Index > 0 ? text[start.Index - 1] : ' ';
             var isSecret = SecretNames.IsSecret(name)
                 || (isJaas && name.StartsWith("user_", StringComparison.Ordinal))
-                || (before is '?' or '&' && name is "key");
+                || (before is '?' or '&' && SecretInQuery().IsMatch(text, start.Index));
             if (isSecret && ValueAfter(start, before).Match(text, start.Index + start.Length) is
                 { Success: true } value)
             {
@@ -92,10 +117,19 @@ internal static partial class SecretForms
         }
     }
 
+    private static IEnumerable<FoundSecret> InPairs(string text) =>
+        from start in NameOfPair().Matches(text)
+        let name = start.Groups["name"].Value
+        where SecretNames.IsSecret(name)
+        let value = ValueAfterColon().Match(text, start.Index + start.Length)
+        where value.Success
+        select new FoundSecret(value.Groups["secret"], name);
+
     /// <summary>The signs around a name tell where its value ends.</summary>
     private static Regex ValueAfter(Match start, char before) => start.Groups["sign"].Value switch
     {
         _ when start.Groups["quote"].Success => QuotedValue(),
+        "=>" when before == '[' => ValueOfPhp(),
         ">" => ElementValue(),
         ":" => ValueAfterColon(),
         "" when start.Groups["dashes"].Success => WordValue(),
@@ -106,14 +140,42 @@ internal static partial class SecretForms
         _ => WordValue(),
     };
 
+    /// <summary>A name has blanks only in quotes, or as in "API key", and no dot at its end.</summary>
     [GeneratedRegex(
         """
-        (?<![\w.-])(?<dashes>--?D?)?(?<name>\w[\w.-]{1,99})(?<quote>\\?["'](?=[ ]*:))?
+        ((?<=["'])(?<name>\w((?![ ]-)[\w .()-]){1,99})(?<quote>\\?["'](?=[ ]*:|\]?[ ]*=>)\]?)
+        | (?<![\w.-])(?<dashes>--?D?)?(?<name>\w[\w.-]{0,98}\w([ ](?i:key)(?=[ ]*[:=]))?)
+            ((?<quote>\\?["'](?=[ ]*(:|=>))) | \](?=[ ]=>))?)
         ([ ]*(?<sign>=>|=|:(?!//)|>)[ ]*|[ ]+)
         """,
         RegexOptions.ExplicitCapture | RegexOptions.IgnorePatternWhitespace,
         MatchMsMax)]
     private static partial Regex NameAndSign();
+
+    /// <summary>
+    /// A name that stands beside its value, as in Kubernetes, XML or a tuple. A tuple of two words is rather
+    /// a list of names, and a small number is rather a metric.
+    /// </summary>
+    [GeneratedRegex(
+        """
+        \b(name\\?["']?[ ]*[:=]|key=)[ ]*\\?["']?(?<name>[\w.-]{2,99})\\?["']?,?\s*
+            \\?["']?value\\?["']?[ ]*[:=](?>[ ]*)(?!\\?["'][\d.]{1,5}\\?["'])
+        | [(\[]b?["'](?<name>[\w.-]{2,99})["'],[ ]?
+            (?=b?(?<mark>["'])(?![a-z_]*\k<mark>).{1,999}?\k<mark>[)\]])
+        """,
+        AnyCase | RegexOptions.IgnorePatternWhitespace,
+        MatchMsMax)]
+    private static partial Regex NameOfPair();
+
+    /// <summary>The values of key=order-17 and code=DE are no secrets.</summary>
+    [GeneratedRegex(
+        @"\G(key=(?![a-z_:.-]*\d{0,12}([\s&""'<#]|$))|code=[\w%.~+/=-]{20})",
+        RegexOptions.ExplicitCapture,
+        MatchMsMax)]
+    private static partial Regex SecretInQuery();
+
+    [GeneratedRegex(@"\G(?!Array\b)(?<secret>\S.*?)(?= \[\w+\] =>|\\n|\r?\n|$)", AnyCase, MatchMsMax)]
+    private static partial Regex ValueOfPhp();
 
     [GeneratedRegex(Quoted, AnyCase, MatchMsMax)]
     private static partial Regex QuotedValue();
@@ -132,8 +194,8 @@ internal static partial class SecretForms
 
     /// <summary>In "invalid token: Expired", the word after the colon is no secret.</summary>
     [GeneratedRegex(
-        Quoted + @"|\G((bearer|basic|token) )?(?!((?-i:[A-Z]?[a-z]+)|\d{1,5})[.,:]?([\s""']|$))"
-            + @"(?<secret>[^\s""']*[^\s""',])",
+        Quoted + @"|\G((bearer|basic|token) )?(?!((?-i:[A-Z]?[a-z]+)|\d{1,5})\)?[.,:]?([\s""']|$))"
+            + @"(?!(yes|no)\))(?<secret>[^\s""']*[^\s""',])",
         AnyCase,
         MatchMsMax)]
     private static partial Regex ValueAfterColon();
@@ -148,20 +210,18 @@ internal static partial class SecretForms
     private static partial Regex FirstSetting();
 
     [GeneratedRegex(
-        """
+        $$"""
         ://[^/\s:@"']*:(?<password>(?<secret>[^/\s"]+|(?!\d*/)[^\s"@]+))@
         | ://[^/\s:@"']*:(?!\d+\.\.\.)(?<password>(?<secret>[^/\s"@]+))\.\.\.
         | ://(?=[a-z]*\d)(?<secret>\w{12,})@
         | :oracle:\w+:[\w$]+/(?<password>(?<secret>[^\s@]+))@
         | (?<=\w):(?<password>(?<secret>[^\s"':]+))@(tcp|unix)\(
-        | (\s(-u|--user)[\s=]["'][\w.@-]+: | \b(mysql|mariadb)\w*\s([^;|\n]*\s)?(?-i:-p)["']
-            | \bredis-cli\s([^;|\n]*\s)?-a\s["']) (?<password>(?<secret>[^\n"']+))
-        | (\s(-u|--user)[\s=][\w.@-]+:(?!\d+\b) | \b(mysql|mariadb)\w*\s([^;|\n]*\s)?(?-i:-p)
-            | \bredis-cli\s([^;|\n]*\s)?-a\s) (?<password>(?<secret>[^\s"';&|<>()]+))
+        | (\s(-u|--user)[\s=]["'][\w.@-]+: | {{PasswordFlag}}["']) (?<password>(?<secret>[^\n"']+))
+        | (\s(-u|--user)[\s=][\w.@-]+:(?!\d+\b) | {{PasswordFlag}}) (?<password>(?<secret>[^\s"';&|<>()]+))
         | \bidentified\sby\s'(?<password>(?<secret>[^'\n]+))
         | \b(bearer|basic)\s(?!(?-i:[A-Z]?[a-z]+)\b)(?<secret>[\w.~+/=-]{8,})
         | (/services/(?-i:T\w+/B\w+)/|/api/webhooks/\d+/|/bot\d{6,}:)(?<secret>[\w-]+)
-        | PRIVATE\sKEY-----(\s|\\[rn])*(?<secret>[\w+/=]([\w+/=\s\\]*[\w+/=])?)
+        | (?<!END[A-Z ]*)PRIVATE\sKEY-----(\s|\\[rn])*(?<secret>[\w+/=]([\w+/=\s\\]*[\w+/=])?)
         | \b(?<secret>(?-i:eyJ[\w-]{8,}\.eyJ[\w.-]+
             | (gh[pousr]_|github_pat_|glpat-|AIza|xox[abpr]-|[sr]k_(live|test)_|sk-(proj|ant)-)[\w-]{12,}))
         """,

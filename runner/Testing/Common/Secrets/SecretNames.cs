@@ -7,8 +7,8 @@ internal static partial class SecretNames
 {
     /// <summary>A pattern for the words that make a name suspect.</summary>
     public const string Words = "(passw|pwd|passphrase|secret(?!ar)|token(?!s|iz)|signature|credential"
-        + "|assertion|(api|access|private|account|license|signing|master|encryption|store|subscription)"
-        + "[-_.]?key|user[-_.]?info|hmac)";
+        + "|assertion|(api|access|private|account|license|signing|master|encryption|store|subscription"
+        + "|auth|functions?|admin|ingest|webhook)[-_. ]?key|user[-_.]?info|hmac)";
 
     private const RegexOptions AnyCase =
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
@@ -17,17 +17,17 @@ internal static partial class SecretNames
     public static bool IsSecret(string name) => Suspect().IsMatch(name) && !AboutSecret().IsMatch(name);
 
     [GeneratedRegex(
-        Words + "|authorization|cookie|honeycomb-team|^app[-_.]key$"
+        Words + "|authorization|cookie|honeycomb-team|(^|[-_. ])app(lication)?[-_. ]key$"
             + "|(^|[-_.]|db)(pass|pw|auth|sig)$|(?-i:[a-z](Pass|Auth))$",
         AnyCase,
         SecretForms.MatchMsMax)]
     private static partial Regex Suspect();
 
     [GeneratedRegex(
-        "([-_.]|(?-i:(?<=[a-z])(?=[A-Z])))(url|uri|endpoint|file|path|dir|location|type|count|ms|seconds"
+        "([-_. ]|(?-i:(?<=[a-z])(?=[A-Z])))(url|uri|endpoint|file|path|dir|location|type|count|ms|seconds"
             + "|minutes|ttl|timeout|name|(?<!secret.?)id|source|provider|class|method|mechanism|enabled?"
             + "|expiry|at|length|version|algorithm|topic|issuer|audience|scope)$"
-            + "|(page|continuation)[-_.]?token$",
+            + "|(page|continuation)[-_. ]?token$",
         AnyCase,
         SecretForms.MatchMsMax)]
     private static partial Regex AboutSecret();

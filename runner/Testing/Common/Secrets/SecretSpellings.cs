@@ -16,6 +16,17 @@ internal static partial class SecretSpellings
     private const int EncodedLengthMin = 8;
 
     /// <summary>
+    /// The escapes of HTML and of shells. Each program escapes other characters, so the spellings of a secret
+    /// are too many to list, and the text is decoded instead.
+    /// </summary>
+    private static readonly (Regex Escape, Func<string, string> Decode)[] Escapes =
+    [
+        (Entity(), static it => WebUtility.HtmlDecode(it)),
+        (QuoteInQuotes(), static _ => "'"),
+        (Backslash(), static it => it.Length == 2 ? it[1..] : $"{(char)Convert.ToInt32(it[1..], 8)}"),
+    ];
+
+    /// <summary>
     /// Returns the secret and the secrets inside it, such as the password of user:password.
     /// </summary>
     public static IEnumerable<string> PartsOf(string secret)
@@ -29,7 +40,7 @@ internal static partial class SecretSpellings
             Unescaped(secret)];
     }
 
-    /// <summary>Returns the secret as it is, and in JSON, Python, URLs, XML, hex and Base64.</summary>
+    /// <summary>Returns the secret as it is, and in JSON, Python, URLs, hex and Base64.</summary>
     public static IEnumerable<string> Of(string secret)
     {
         var bytes = Encoding.UTF8.GetBytes(secret);
@@ -44,9 +55,31 @@ internal static partial class SecretSpellings
             .. quoted, .. quoted.Select(InPythonBytes),
             secret, escaped, JsonEncodedText.Encode(text).Value, Encoding.Latin1.GetString(bytes),
             string.Concat(escaped.Select(static it => char.IsAscii(it) ? $"{it}" : $"\\u{(int)it:x4}")),
-            Uri.EscapeDataString(text), WebUtility.UrlEncode(text), WebUtility.HtmlEncode(text),
+            Uri.EscapeDataString(text), WebUtility.UrlEncode(text),
             .. bytes.Length >= EncodedLengthMin ? encoded : [],
         ];
+    }
+
+    /// <summary>
+    /// Returns the text without each kind of escape that it has. For each index of a result, and for its end,
+    /// the places have the index in the text.
+    /// </summary>
+    public static IEnumerable<(string Decoded, List<int> Places)> DecodingsOf(string text)
+    {
+        foreach (var (escape, decode) in Escapes.Where(it => it.Escape.IsMatch(text)))
+        {
+            var (places, end) = (new List<int>(), 0);
+            var decoded = escape.Replace(text, found =>
+            {
+                var plain = decode(found.Value);
+                places.AddRange(Enumerable.Range(end, found.Index - end));
+                places.AddRange(Enumerable.Repeat(found.Index, plain.Length));
+                end = found.Index + found.Length;
+                return plain;
+            });
+            places.AddRange(Enumerable.Range(end, text.Length - end + 1));
+            yield return (decoded, places);
+        }
     }
 
     private static string InPythonBytes(string text) =>
@@ -65,6 +98,15 @@ internal static partial class SecretSpellings
 
     [GeneratedRegex(@"\\u[0-9a-fA-F]{4}|\\[\\""/]", RegexOptions.None, SecretForms.MatchMsMax)]
     private static partial Regex Escape();
+
+    [GeneratedRegex(@"&#?\w{1,8};", RegexOptions.None, SecretForms.MatchMsMax)]
+    private static partial Regex Entity();
+
+    [GeneratedRegex(@"'\\''|'""'""'", RegexOptions.None, SecretForms.MatchMsMax)]
+    private static partial Regex QuoteInQuotes();
+
+    [GeneratedRegex(@"\\[^A-Za-z0-9]|\\[0-3][0-7]{2}", RegexOptions.None, SecretForms.MatchMsMax)]
+    private static partial Regex Backslash();
 
     /// <summary>The token after a scheme, a password after a user, a cookie, or a line of a key.</summary>
     [GeneratedRegex(

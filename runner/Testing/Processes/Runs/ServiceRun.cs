@@ -283,6 +283,9 @@ internal sealed class ServiceRun(TestOptions options, ServiceProfile profile, Ru
             read[item.Place ?? ""] = await item.Decode(Parts.Decoder);
         }
         items.ForEach(it => it.Record ??= it.Place is { } place ? read.GetValueOrDefault(place) : null);
+        var cells = options.Dumps.SelectMany(
+            dump => DumpLines.NamedCells(dump.Command, record.Written.Where(it => it.Topic == dump.Name)));
+        cells.ToList().ForEach(cell => options.Secrets.AddValue(cell.Name, cell.Value));
         options.Secrets.AddRun(record);
         options.Secrets.AddRecords(items.Select(static it => it.Record).OfType<ComparedRecord>());
         var repeats = IsBaseline ? SetupHints.OfResponses(options, events) : [];

@@ -93,8 +93,10 @@ internal sealed class RunVariables(TestOptions options)
     }
 
     private string FillLine(string line, ProcessSeat? seat) => Placeholder.Replace(
-        line, found =>
-            ValueOf(found, seat) is { } value ? ShellLine.Value(line, found.Index, value) : found.Value);
+        line,
+        found => ValueOf(found, seat) is { } value && !ShellLine.IsEscaped(line, found.Index)
+            ? ShellLine.Value(line, found.Index, value)
+            : found.Value);
 
     private string? ValueOf(Match placeholder, ProcessSeat? seat) => placeholder.Groups["name"].Value switch
     {

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
@@ -23,6 +24,14 @@ internal static class RecordSecrets
         foreach (var record in records)
         {
             secrets.AddText(record.Value);
+
+            // The fields of a URL or a key lack the text around them, by which a secret may be known.
+            secrets.AddText($"/{Joined(record, "path.part", '/')}");
+            secrets.AddText(Joined(record, "key.word", ' '));
+            foreach (var field in record.Fields.Where(static it => ComparedRecord.IsWithin(it.Path, "query")))
+            {
+                secrets.AddText($"?{field.Path["query.".Length..]}={field.Value}");
+            }
             foreach (var field in record.Fields.Where(IsText))
             {
                 secrets.AddValue(field.Path, field.Value is ['"', .. var text, '"'] ? text : field.Value);
@@ -37,6 +46,13 @@ internal static class RecordSecrets
         Refused = [.. run.Refused.Select(it => Hide(secrets, it))],
         AfterRestart = run.AfterRestart is null ? null : secrets.HideInRun(run.AfterRestart),
     };
+
+    /// <summary>Puts numbered fields together again. As a text, part10 is sorted before part2.</summary>
+    private static string Joined(ComparedRecord record, string prefix, char separator) => string.Join(
+        separator,
+        record.Fields.Where(it => it.Path.StartsWith(prefix, StringComparison.Ordinal))
+            .OrderBy(static it => it.Path.Length)
+            .Select(static it => it.Value));
 
     /// <summary>A stand-in in place of a bare number or word would break the JSON around it.</summary>
     private static bool IsText(ComparedField field) =>
