@@ -95,6 +95,25 @@ public sealed class NoiseTests
             new(In("out", $$"""{"latest":"{{id}}"}""", "{}")) { Inputs = inputs };
     }
 
+    [Theory]
+    [InlineData("x", "4711;4712", "4712;4711")]
+    [InlineData("latestId", "4711", "4712")]
+    public void A_number_of_the_inputs_is_no_noise_under_another_name(string name, string one, string other)
+    {
+        List<RunInput> inputs = [new(1, In("in", Order(4711))[0]), new(2, In("in", Order(4712))[0])];
+
+        var (rules, difference) = BaselineComparison.Of(new(Settings), Of(one), Of(other));
+
+        Assert.DoesNotContain($"value.{name} of out", rules.Fields.Varying);
+        Assert.NotNull(difference);
+
+        RunOutput Of(string values) => new(In("out", values.Split(';').Select(
+            (value, index) => $$"""{"{{name}}":{{value}},"to":"{{new string('a', index)}}"}""")))
+        {
+            Inputs = inputs,
+        };
+    }
+
     [Fact]
     public void An_exact_field_has_no_noise() => Assert.Contains(
         "--exact names that field",

@@ -196,7 +196,56 @@ public sealed class VerdictTests
         Assert.Equal(leftOut, string.Join(", ", ProfileFacts.LeftOutBy(profile.Facts)));
 
         static List<ComparedRecord> Rows(params int[] ids) =>
-            In("out", ids.Select(static (id, index) => $$"""{"id":{{id}},"order":{{index + 1}}}"""));
+            In("out", ids.Select(static (id, index) => $$"""{"id":{{id + 20}},"order":{{index + 1}}}"""));
+    }
+
+    /// <summary>The orders count up from `first`, and so does the first column without faults.</summary>
+    [Theory]
+    [InlineData(4711, true, "Failed")]
+    [InlineData(1, true, "Failed")]
+    [InlineData(1, false, "Passed")]
+    [InlineData(1001, false, "Passed")]
+    public void A_run_without_an_input_tells_a_copied_id_from_a_counter(int first, bool isCopied, string kind)
+    {
+        var inputs = Inputs.ConvertAll(
+            it => it with { Record = In("orders", Order(first + it.Number - 1))[0] });
+        var all = BaselineWith(Rows("abcdef", first)) with { Inputs = inputs };
+        var run = Run([.. Rows("abc", first), .. Rows("def", first + 100)]) with { Inputs = inputs };
+        var without = BaselineWith(Rows("bcdef", isCopied ? first + 1 : first)) with { Skipped = [1] };
+        var profile = ProfileOf(Settings, all);
+
+        Assert.Equal(VerdictKind.Passed, Verdict.Of(profile, run with { Written = all.Written }).Kind);
+        Assert.Equal(VerdictKind.NeedsBaseline, Verdict.Of(profile, run).Kind);
+        Assert.Empty(ProfileFacts.LeftOutBy(profile.Facts));
+
+        profile = profile.WithBaseline(without);
+
+        Assert.Equal(kind, $"{Verdict.Of(profile, run).Kind}");
+        Assert.Equal(isCopied, !ProfileFacts.LeftOutBy(profile.Facts).Any());
+
+        static List<ComparedRecord> Rows(string names, int id) =>
+            DumpLines.Read("dump", string.Join('\n', names.Select((name, index) => $"{id + index}|{name}")));
+    }
+
+    [Theory]
+    [InlineData("/services/T000/B000/SECRET")]
+    [InlineData("/1/2/3/4/5/6/7/api/webhooks/17/SECRET/github")]
+    [InlineData("/bot123456:SECRET/sendMessage")]
+    [InlineData("/send?to=bo&key=SECRET")]
+    [InlineData("/send?code=SECRET%3D%3D")]
+    public void A_transcript_has_no_secret_of_a_URL_or_key_that_it_splits(string target)
+    {
+        const string Secret = "Zq01xK9mPwAAAAbbbbCCCC12";
+        var url = target.Replace("SECRET", Secret) + (target.Contains('?') ? "" : "?key=bo-17");
+        var request = Record("api", 0, "Bearer Zq02xK9mPw", "{}").AsRequest("POST", url);
+        var (profile, run) = (ProfileOf(Settings, BaselineWith([request])), Run([]));
+        using var file = new MemoryStream();
+
+        Transcript.Of(profile, run, Verdict.Of(profile, run), new()).Write(file);
+
+        var text = Encoding.UTF8.GetString(file.ToArray());
+        Assert.DoesNotContain("Zq0", text);
+        Assert.Contains(target.Contains('?') ? "send" : "bo-17", text);
     }
 
     [Fact]

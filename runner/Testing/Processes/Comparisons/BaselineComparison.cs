@@ -78,7 +78,7 @@ internal sealed class BaselineComparison
     private BaselineDifference? Unexplained(string topic)
     {
         var ours = _rules.Counted(_first, topic);
-        var theirs = SerialIds.Restore(_rules.Counted(_second, topic), ours, _rules.Fields, _links);
+        var theirs = new SerialIds(ours, _rules.Fields, _links).Restore(_rules.Counted(_second, topic));
         if (_rules.Except(ours, theirs) is not [var one, ..]
             || _rules.Except(theirs, ours) is not [_, ..] candidates)
         {

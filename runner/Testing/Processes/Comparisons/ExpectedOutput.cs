@@ -42,11 +42,17 @@ internal sealed class ExpectedOutput(ResultRules rules, RunOutput baseline)
     /// <summary>Returns the ids that may skip values, as "value.id of invoices".</summary>
     public IEnumerable<string> SerialFields() =>
         from topic in Topics
-        let all = rules.Counted(baseline, topic)
-        where !rules.CountsLastValues(all)
-        let path = SerialIds.PathOf(all, rules.Fields, Links)
+        let path = IdsOf(topic, rules.Counted(baseline, topic))?.SurePath
         where path is not null
         select $"{path} of {topic}";
+
+    /// <summary>
+    /// Returns the inputs that a further baseline must leave out to show whether an id may differ; or none.
+    /// </summary>
+    public IReadOnlyList<int> InputsToSkip(RunOutput actual) => Topics
+        .Select(topic =>
+            IdsOf(topic, rules.Counted(baseline, topic))?.InputsToSkip(rules.Counted(actual, topic)))
+        .FirstOrDefault(static it => it is [_, ..]) ?? [];
 
     /// <summary>Returns the inputs without a result, if each result names its input.</summary>
     public List<RunInput> Unanswered()
@@ -140,10 +146,15 @@ internal sealed class ExpectedOutput(ResultRules rules, RunOutput baseline)
         {
             all = new MovedInputs(baseline.Inputs, output.Inputs).Restore(all, expected, rules.Fields);
         }
-        return rules.CountsLastValues(all)
-            ? all
-            : SerialIds.Restore(all, expected, rules.Fields, Links);
+        return IdsOf(topic, expected)?.Restore(all) ?? all;
     }
+
+    private SerialIds? IdsOf(string topic, List<ComparedRecord> expected) => rules.CountsLastValues(expected)
+        ? null
+        : new(expected, rules.Fields, Links)
+        {
+            Partial = Partial.Select(run => (run.Skipped, rules.Counted(run.Output, topic))),
+        };
 
     /// <summary>
     /// The results of the other inputs must be there. Those of a parked input may be there, also in another

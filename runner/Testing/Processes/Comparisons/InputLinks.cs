@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
+using System.Text.RegularExpressions;
 
 namespace Testbed.Testing.Processes.Comparisons;
 
@@ -15,9 +17,14 @@ internal sealed class InputLinks
 
     private static readonly char[] Separators = [.. " \"'\\{}[](),/=?&"];
 
+    /// <summary>A value with one number, such as 4711 or "order-4711".</summary>
+    private static readonly Regex OneNumber =
+        new("^[^0-9]*(?<digits>[0-9]{1,18})[^0-9]*$", RegexOptions.NonBacktracking);
+
     private readonly ILookup<string, int> _numbers;    // by "value" and by "name=value"
     private readonly HashSet<string> _names;
     private readonly Lazy<string> _text;
+    private readonly Lazy<List<ILookup<long, int>>> _numericFields;
 
     public InputLinks(IReadOnlyList<RunInput> inputs)
     {
@@ -26,6 +33,15 @@ internal sealed class InputLinks
         _names = [.. from it in inputs from field in it.Record.Fields select ResultFields.NameOf(field.Path)];
         _text = new(
             () => string.Join('\n', from it in inputs from field in it.Record.Fields select field.Value));
+        _numericFields = new(() =>
+        [
+            .. from it in inputs
+               from field in it.Record.Fields
+               let value = NumberIn(field.Value)
+               where value is not null
+               group (Value: value.Value, it.Number) by field.Path into pairs
+               select pairs.ToLookup(static pair => pair.Value, static pair => pair.Number),
+        ]);
     }
 
     /// <summary>Returns the number of the one input that fits best; null if none stands out.</summary>
@@ -42,6 +58,26 @@ internal sealed class InputLinks
 
     /// <summary>Whether the text is a part of a value of an input.</summary>
     public bool HasText(string text) => _text.Value.Contains(text, StringComparison.Ordinal);
+
+    /// <summary>
+    /// Returns the field of the inputs that has the numbers in all these values, as the inputs by their value
+    /// in that field. Returns null if there is no such field.
+    /// </summary>
+    public ILookup<long, int>? FieldWith(IEnumerable<string> values)
+    {
+        var numbers = values.Select(NumberIn).ToList();
+        return _numericFields.Value
+            .Where(field => numbers.TrueForAll(it => it is { } number && field.Contains(number)))
+            .MaxBy(static field => field.Count);
+    }
+
+    /// <summary>Inputs numbered from 0 or 1 do not count, because any counter matches them.</summary>
+    public bool AreCopiedNumbers(IEnumerable<string> values) =>
+        FieldWith(values)?.Min(static it => it.Key) > 1;
+
+    private static long? NumberIn(string value) => OneNumber.Match(value) is { Success: true } found
+        ? long.Parse(found.Groups["digits"].ValueSpan, CultureInfo.InvariantCulture)
+        : null;
 
     private static string Named(ComparedField field) =>
         $"{ResultFields.NameOf(field.Path)}={field.Value.Trim('"')}";

@@ -88,9 +88,9 @@ internal sealed class RunStarter(TestOptions options, CancellationToken stop)
         for (var count = 1; ; count++)
         {
             var run = await RunOnce(slot, new(one, new(purpose) { IsLastTry = count > 1 }));
-            if (run.Verdict.Kind == VerdictKind.NeedsBaseline)
+            while (run.Verdict.Kind == VerdictKind.NeedsBaseline)
             {
-                var profile = (await LearnWithoutParked(slot, run)).WithTimesOf(run.Behavior);
+                var profile = (await LearnWithoutSkipped(slot, run)).WithTimesOf(run.Behavior);
                 run = run with { Verdict = Verdict.Of(profile, run.Record) };
                 SaveTranscript(profile, run.Record, run.Verdict);
             }
@@ -130,17 +130,13 @@ internal sealed class RunStarter(TestOptions options, CancellationToken stop)
         return profile;
     }
 
-    private async Task<ServiceProfile> LearnWithoutParked(RunSlot slot, RunResult run)
+    private async Task<ServiceProfile> LearnWithoutSkipped(RunSlot slot, RunResult run)
     {
-        var parked = Profile.ExpectedOf(run.Case).NewlyParked(run.Output);
-        var without = run.Case.WithoutFaults with
-        {
-            Skipped = [.. parked.Select(static input => input.Number).Distinct()],
-        };
+        var without = run.Case.WithoutFaults with { Skipped = run.Verdict.Skipped };
         var record = new RunRecord(without, new(RunPurpose.Baseline));
         if (without.Skipped.Count < run.InputCount)
         {
-            var own = slot with { Label = $"{slot.Label}, without the dead-lettered inputs" };
+            var own = slot with { Label = $"{slot.Label}, again without faults and with fewer inputs" };
             record = (await RunOnce(own, record)).Record;
         }
         return Learn(profile => profile.WithBaseline(record));

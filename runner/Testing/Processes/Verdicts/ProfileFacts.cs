@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
-using Testbed.Testing.Processes.Comparisons;
 using Testbed.Testing.Processes.Setup;
 
 namespace Testbed.Testing.Processes.Verdicts;
@@ -42,10 +41,10 @@ internal static class ProfileFacts
             select new ProfileFact(flag.Flag, value, $"--{flag.Flag}");
     }
 
-    public static IEnumerable<(string Name, string Value)> Learned(
-        ServiceBehavior behavior, ResultRules rules, IEnumerable<RunOutput> baselines)
+    public static IEnumerable<(string Name, string Value)> Learned(ServiceProfile profile)
     {
-        var outputs = baselines.ToList();
+        var (behavior, rules, baselines) = (profile.Behavior, profile.Rules, profile.Baselines);
+        var outputs = baselines.ConvertAll(static it => it.Output);
         var retries =
             from output in outputs
             from record in output.Results.Where(static record => !record.MayBeExtra)
@@ -54,7 +53,12 @@ internal static class ProfileFacts
             select $"{field.Path} of {record.Topic}";
         var masks = rules.Fields.Masks.OrderBy(static mask => mask.Key)
             .Select(static mask => $"{mask.Key.Path} of {mask.Key.Topic} ({mask.Value.Description})");
-        var serials = outputs.Take(1).SelectMany(output => new ExpectedOutput(rules, output).SerialFields())
+        var serials = baselines.Where(static it => it.Record.Skipped is [])
+            .Select(static it => it.Record.Case)
+            .Where(it => it.Inputs == baselines[0].Record.Case.Inputs)
+            .DistinctBy(static it => it.Partitions)
+            .SelectMany(it => profile.ExpectedOf(it).SerialFields())
+            .Distinct()
             .Select(static field => $"{field} (id that counts up)");
         (string Name, IEnumerable<string> Values)[] facts =
         [

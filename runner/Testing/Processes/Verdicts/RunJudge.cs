@@ -68,6 +68,10 @@ internal sealed class RunJudge
             RunStep.Stuck => Failure(Stuck(finding, state), mustRepeat: true),
             _ => throw new UnreachableException(),
         };
+        if (verdict.IsFinal && _expected?.InputsToSkip(_output) is [_, ..] skipped)
+        {
+            verdict = new(VerdictKind.NeedsBaseline, finding) { Skipped = skipped };
+        }
         return Accept(verdict) with { Judgement = state.Judgement, Store = state.Store };
     }
 
@@ -140,7 +144,8 @@ internal sealed class RunJudge
     {
         if (finding.Kind == FindingKind.Parked)
         {
-            return new(VerdictKind.NeedsBaseline, finding);
+            var parked = _expected!.NewlyParked(_output).Select(static input => input.Number);
+            return new(VerdictKind.NeedsBaseline, finding) { Skipped = [.. parked.Distinct()] };
         }
         if (!finding.MayHeal)
         {

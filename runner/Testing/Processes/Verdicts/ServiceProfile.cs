@@ -120,7 +120,7 @@ internal sealed record ServiceProfile
     private ServiceProfile WithSource(string source)
     {
         var learned =
-            from fact in ProfileFacts.Learned(Behavior, Rules, Baselines.Select(static it => it.Output))
+            from fact in ProfileFacts.Learned(this)
             let known = Facts.FirstOrDefault(old => old.Name == fact.Name && old.Value == fact.Value)
             select known ?? new ProfileFact(fact.Name, fact.Value, source);
         return this with { Facts = [.. ProfileFacts.GivenBy(Settings).Union(learned)] };

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using Testbed.Testing.Processes.Comparisons;
 using Testbed.Testing.Processes.Setup;
 
@@ -20,6 +21,9 @@ internal sealed record Verdict(VerdictKind Kind, RunFinding? Finding = null)
     /// <summary>The value of --accept that covers the finding.</summary>
     public KnownFailure? Acceptance { get; init; }
 
+    /// <summary>For <see cref="VerdictKind.NeedsBaseline"/>, the inputs that it leaves out.</summary>
+    public IReadOnlyList<int> Skipped { get; init; } = [];
+
     public bool IsFinal =>
         Kind is VerdictKind.Passed or VerdictKind.Accepted or VerdictKind.Failed or VerdictKind.Undecided;
 
@@ -38,7 +42,7 @@ internal enum VerdictKind
     /// <summary>Only a new process can show whether a missing record still lies in an outbox.</summary>
     NeedsRestart,
 
-    /// <summary>The profile lacks a baseline without the inputs that the service has parked.</summary>
+    /// <summary>The profile lacks a baseline without parked inputs, or without the source of an id.</summary>
     NeedsBaseline,
 
     Passed,

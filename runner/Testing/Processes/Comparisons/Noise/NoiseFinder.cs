@@ -185,7 +185,7 @@ internal sealed class NoiseFinder(
 
         // A single number may as well be a count that has missed an update.
         var isSeries = Math.Min(ours.Count, theirs.Count) > 1 || ResultFields.NameOf(path) == "column1";
-        return isSeries && (ours.SetEquals(theirs) || !ours.Overlaps(theirs))
+        return isSeries && (ours.SetEquals(theirs) || !ours.Overlaps(theirs)) && !links.AreCopiedNumbers(All)
             ? FieldMask.Of(NoisePattern.AnyNumber(NoiseKind.Id))
             : null;
     }
@@ -205,7 +205,8 @@ internal sealed class NoiseFinder(
 
         // An id that both runs have, but for other records or not always, comes from a lookup.
         var mayBeLookedUp = !AreDisjoint && !(areNumbers && _ours.Count == _theirs.Count);
-        if (kind == NoiseKind.Id && (mayBeLookedUp || _ours is [] || _theirs is []))
+        if (kind == NoiseKind.Id
+            && (mayBeLookedUp || _ours is [] || _theirs is [] || links.AreCopiedNumbers(All)))
         {
             return null;
         }
