@@ -72,6 +72,11 @@ internal static class PlantedProcedureBugs
             new($"{Procedures}/BackupProcedure.cs", "copy == NodeAction.Backup ? owed : ordered", "ordered"),
         ]) { Replicas = 3 },
 
+        // A backup takes a node that still starts for down, and leaves it stopped.
+        new("backup-takes-a-starting-node-for-down", ["V10"], [
+            new($"{Procedures}/BackupProcedure.cs", "copy == NodeAction.Backup ? StartMs : 0", "0"),
+        ]) { Replicas = 3 },
+
         // A backup stops nodes without asking whether they would start again.
         new("backup-stops-nodes-that-cannot-start", ["V9"], [
             new($"{Procedures}/BackupProcedure.cs", ".RequireReturn(nodes,", ".RequireReturn([],"),

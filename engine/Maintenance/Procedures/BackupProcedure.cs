@@ -23,6 +23,8 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
     private const string BackupName = "backup";
     private const string BegunName = "restore-begun";
     private const long SilenceMs = 3_000;
+    private const long StartMs = 10_000;
+    private const long LookMs = 500;
 
     /// <summary>True if the operator confirms that a silent cluster is down, and not elsewhere.</summary>
     public bool MayBeDown { get; init; }
@@ -44,7 +46,7 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
         RequireAll(first, nodes);
         await run.Claimed(Name, nodes[0], async claim =>
         {
-            var now = await health.Look();
+            var now = await LookAfterStarts(nodes);
             RequireAll(now, nodes);
 
             // A broker needs the quorum for a clean shutdown.
@@ -79,6 +81,21 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
                 ? null
                 : throw new MaintenanceException(error.Cause, $"{error.Message.TrimEnd('.')}. {Advice}");
         }
+    }
+
+    /// <summary>A backup does not start a node that it takes for down, so a starting one gets time.</summary>
+    private async EngineTask<HealthCheck> LookAfterStarts(IReadOnlyList<int> nodes)
+    {
+        var shard = run.Queries.Shard;
+        var deadline = shard.Now.PlusMs(copy == NodeAction.Backup ? StartMs : 0);
+        var now = await health.Look();
+        while (nodes.Where(now.Misses).ToList() is [var missed, ..] && shard.Now < deadline)
+        {
+            run.Watcher.OnWaiting($"node {missed} is down, or still starts");
+            await shard.Delay(LookMs);
+            now = await health.Look();
+        }
+        return now;
     }
 
     /// <summary>A node that is down may have been added after the backup, and then has no archive.</summary>
