@@ -55,15 +55,26 @@ public sealed class MongoRelayTests : IDisposable
         Assert.Equal(1, answer.Documents("writeErrors").Single().Number("index"));
     }
 
-    [Fact]
-    public async Task A_write_concern_error_comes_after_the_whole_write()
+    [Theory]
+    [InlineData("majority", 100, true, 64L, false)]
+    [InlineData("majority", 0, true, 189L, true)]
+    [InlineData(null, 0, true, 189L, true)]
+    [InlineData(2, 0, false, 189L, false)]
+    [InlineData(1, 100, true, null, false)]
+    public async Task A_write_concern_error_fits_the_concern_and_follows_the_whole_write(
+        object? nodes, int timeoutMs, bool isRetryable, long? code, bool hasLabel)
     {
+        var insert = Insert(isOrdered: true);
+        insert["writeConcern"] = new BsonFields { ["w"] = nodes, ["wtimeout"] = timeoutMs };
+        insert["txnNumber"] = 7L;
+        insert.Remove(nodes is null ? "writeConcern" : "", isRetryable ? "" : "txnNumber");
         _tap.FailsAfterEffect = true;
 
-        var (seen, answer) = await Exchange(Insert(isOrdered: true));
+        var (seen, answer) = await Exchange(insert);
 
         Assert.Equal([1, 2, 3], IdsIn(seen));
-        Assert.Equal((true, 64), (answer.IsTrue("ok"), answer.Document("writeConcernError")!.Number("code")));
+        Assert.Equal(code, answer.Document("writeConcernError")?.Number("code"));
+        Assert.Equal((true, hasLabel), (answer.IsTrue("ok"), answer.Has("errorLabels")));
     }
 
     [Fact]

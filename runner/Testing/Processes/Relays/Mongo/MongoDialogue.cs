@@ -78,8 +78,9 @@ internal sealed class MongoDialogue(TappedLink link)
         {
             CanFail = canFail,
             CanFailInPart = canFail && command is { IsInTransaction: false, Statements.Count: > 0 },
-            CanFailAfterEffect =
-                canFail && command is { IsCommit: true } or { IsWrite: true, IsInTransaction: false },
+            CanFailAfterEffect = canFail
+                && command.AwaitsSecondaries
+                && command is { IsCommit: true } or { IsWrite: true, IsInTransaction: false },
             Changes = command.IsWrite || command.IsCommit,
         };
         return link.Call(request, Perform, FailAfterEffect);
@@ -96,7 +97,7 @@ internal sealed class MongoDialogue(TappedLink link)
         }
 
         ServerReply FailAfterEffect(ServerReply reply) =>
-            ReplyOf(message.Response(MongoFailures.WithConcernError(Parse(reply.Bytes).Body)));
+            ReplyOf(message.Response(MongoFailures.WithConcernError(Parse(reply.Bytes).Body, command)));
     }
 
     /// <summary>Puts the server into the state that the error implies.</summary>

@@ -10,6 +10,8 @@ internal static class MongoFailures
     private const string WriteErrors = "writeErrors";
     private const string ConcernError = "writeConcernError";
     private const string Index = "index";
+    private const string Labels = "errorLabels";
+    private const string Retryable = "RetryableWriteError";
 
     private static BsonFields DiskIsFull => Error(14_031, "OutOfDiskSpace", "out of disk space");
 
@@ -19,7 +21,6 @@ internal static class MongoFailures
     /// <summary>Returns an error without an effect, with the label that tells a driver to retry.</summary>
     public static BsonFields Of(SentMongo command, CallFailure how)
     {
-        const string Retryable = "RetryableWriteError";
         var (error, label) = (command, how) switch
         {
             ({ IsCommit: true }, _) => (TimeIsOver, Retryable),
@@ -32,7 +33,7 @@ internal static class MongoFailures
         error["ok"] = 0.0;
         if (label is not null)
         {
-            error["errorLabels"] = BsonFields.ListOf(label);
+            error[Labels] = BsonFields.ListOf(label);
         }
         return error;
     }
@@ -59,9 +60,21 @@ internal static class MongoFailures
         return answer;
     }
 
-    /// <summary>The primary has the write, and has waited for its secondaries in vain.</summary>
-    public static BsonFields WithConcernError(BsonFields answer)
+    /// <summary>
+    /// The primary has the write, and has waited for its secondaries in vain. Without a wtimeout it would
+    /// wait for ever, so it steps down instead.
+    /// </summary>
+    public static BsonFields WithConcernError(BsonFields answer, SentMongo command)
     {
+        if (!command.HasConcernTimeout)
+        {
+            answer[ConcernError] = Error(189, "PrimarySteppedDown", "the primary has stepped down");
+            if (command.IsRetryable)
+            {
+                answer[Labels] = BsonFields.ListOf(Retryable);
+            }
+            return answer;
+        }
         var error = Error(64, "WriteConcernFailed", "waiting for replication timed out");
         error["errInfo"] = BsonFields.Of("wtimeout", true);
         answer[ConcernError] = error;

@@ -26,6 +26,12 @@ internal sealed class SentMongo(BsonFields body)
     /// <summary>Whether the driver may retry the write, because the server recognizes a repeat.</summary>
     public bool IsRetryable => body.Has("txnNumber");
 
+    /// <summary>Without a write concern, the server's default applies, which is a majority.</summary>
+    public bool AwaitsSecondaries => body.Document("writeConcern")?.Number("w") is not <= 1;
+
+    /// <summary>A wtimeout of 0 means no limit.</summary>
+    public bool HasConcernTimeout => body.Document("writeConcern")?.Number("wtimeout") > 0;
+
     /// <summary>Whether the server stops at the first statement that fails.</summary>
     public bool IsOrdered => body["ordered"] is not false;
 
