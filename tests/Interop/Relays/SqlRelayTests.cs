@@ -62,6 +62,43 @@ public sealed class SqlRelayTests(SqlServers servers) : IClassFixture<SqlServers
             select count(*) from t | 0
             """);
 
+    [TheoryWith(Need.Sql)]
+    [InlineData("simple")]
+    [InlineData("extended")]
+    public async Task PostgreSQL_fails_to_serialize_only_at_a_level_that_can(string driver) =>
+        await Play(await servers.Postgres, driver, """
+            begin isolation level repeatable read
+            update t set n = 1 | 40001 | Error
+            rollback
+            update t set n = 2 | 40P01 | Error
+            begin isolation level serializable
+            commit
+            select n from t | 57014 | Error
+            set session characteristics as transaction isolation level repeatable read
+            select n from t for update | 40001 | Error
+            delete from t | 40P01 | Throttled
+            insert into t values (<1>) | 40P01 | Error
+            select n from t | 57014 | Error
+            """);
+
+    [TheoryWith(Need.Sql)]
+    [InlineData("simple")]
+    [InlineData("extended")]
+    public async Task A_function_can_write_and_still_fail(string driver)
+    {
+        await Play(await servers.Postgres, driver, """
+            create or replace function book(int) returns void as 'insert into t values ($1)' language sql
+            """);
+        using var tap = new ScriptedRelay(await servers.Postgres) { FailsAfterEffect = true };
+
+        var results = await SqlServers.Run(
+            tap, $"{driver} app prefer", ["select count(*) from t where n in (1)", "select book(<1>)"]);
+
+        Assert.Equal("0", results[0]);
+        Assert.Matches("57P01|terminating connection", results[1]);
+        Assert.Equal(["1"], await SqlServers.Run(tap, $"{driver} app prefer", ["select n from t"]));
+    }
+
     [FactWith(Need.Sql)]
     public async Task A_locking_read_can_fail_although_it_calls_a_pg_function() =>
         await Play(await servers.Postgres, "extended", """

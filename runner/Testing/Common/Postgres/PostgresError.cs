@@ -20,6 +20,9 @@ internal sealed record PostgresError(string Severity, string Code, string Words)
     public static PostgresError NotSerializable { get; } =
         new("ERROR", "40001", "could not serialize access due to read/write dependencies among transactions");
 
+    public static PostgresError ConcurrentUpdate { get; } =
+        new("ERROR", "40001", "could not serialize access due to concurrent update");
+
     public static PostgresError OutOfMemory { get; } = new("ERROR", "53200", "out of memory");
 
     public static PostgresError DiskFull { get; } =

@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
@@ -14,10 +13,10 @@ internal sealed class PostgresDialogue(TappedLink link, TlsChoice tls)
 {
     private readonly PostgresProgress _progress = new();
     private readonly PostgresStatements _statements = new();
+    private readonly PostgresIsolation _isolation = new();
 
     /// <summary>The client's messages that the server has not seen yet.</summary>
     private readonly List<PostgresMessage> _held = [];
-    private bool _isSerializable;
 
     /// <summary>Returns when it cannot follow, and says what the remaining bytes are.</summary>
     public async Task<ServerProtocol> Follow()
@@ -57,12 +56,10 @@ internal sealed class PostgresDialogue(TappedLink link, TlsChoice tls)
     private Task Call(List<PostgresMessage> messages)
     {
         var all = messages
-            .SelectMany(message => _statements.RunBy(message).Select(sql => (message, sql)))
+            .SelectMany(_statements.RunBy, (message, sql) => (message, sql, level: _isolation.Of(sql)))
             .ToList();
         var statements = all.ConvertAll(static it => it.sql);
-        _isSerializable |= statements.Exists(
-            static it => !it.CanFail && it.Text.Contains("serializable", StringComparison.OrdinalIgnoreCase));
-        var (carrier, victim) =
+        var (carrier, victim, level) =
             all.Where(it => CanFail(it.sql)).OrderBy(static it => !it.sql.Changes).FirstOrDefault();
         var texts = PostgresMessage.Join(
             messages.Where(static it => it.RequestType is FrontendCode.Query or FrontendCode.Parse));
@@ -81,8 +78,7 @@ internal sealed class PostgresDialogue(TappedLink link, TlsChoice tls)
 
         async Task<ServerReply> Perform(CallFailure? how)
         {
-            var failure =
-                how is null ? null : new PostgresFailure(carrier, victim!, how.Value, _isSerializable);
+            var failure = how is null ? null : new PostgresFailure(carrier, victim!, how.Value, level);
             var replies = await Exchange(failure?.Provoke(messages) ?? messages);
             failure?.Reword(replies);
             return new(PostgresMessage.Join(replies), replies.Find(static it => it.IsError)?.SqlState);

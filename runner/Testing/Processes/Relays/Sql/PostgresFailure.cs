@@ -1,8 +1,10 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text.RegularExpressions;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Processes.Setup;
 
 namespace Testbed.Testing.Processes.Relays;
 
@@ -13,13 +15,15 @@ namespace Testbed.Testing.Processes.Relays;
 /// <param name="carrier">The Query or Execute message with the statement.</param>
 /// <param name="victim">The statement.</param>
 /// <param name="how">Selects the error.</param>
-/// <param name="isSerializable">Whether the client has asked for that isolation level.</param>
+/// <param name="level">The isolation of the statement's transaction.</param>
 internal sealed class PostgresFailure(
-    PostgresMessage carrier, SentSql victim, CallFailure how, bool isSerializable)
+    PostgresMessage carrier, SentSql victim, CallFailure how, SqlIsolation level)
 {
     /// <summary>No column or portal has this name. The server's error repeats it in any language.</summary>
     private const string Missing = "fault_of_testbed";
     private const string Own = "rollback_of_testbed";
+
+    private static readonly Regex OnlyAddsRows = Patterns.Of(@"^(insert|copy)\b(?!.*\bon conflict\b)");
 
     /// <summary>The responses to the rollback in the extended protocol, from last to first.</summary>
     private static readonly BackendCode[] RollbackResponses =
@@ -35,6 +39,11 @@ internal sealed class PostgresFailure(
     private bool IsCommit => victim.Effect == SqlEffect.Commit;
 
     private bool IsSimpleQuery => carrier.RequestType == FrontendCode.Query;
+
+    /// <summary>Whether the statement may meet a row that has changed since its snapshot was taken.</summary>
+    private bool MayMeetNewerRow => level != SqlIsolation.ReadCommitted
+        && victim.Effect is SqlEffect.Write or SqlEffect.Lock
+        && !OnlyAddsRows.IsMatch(victim.Text);
 
     public List<PostgresMessage> Provoke(List<PostgresMessage> messages) =>
         [.. messages.SelectMany(message => message == carrier ? Substitute() : [message])];
@@ -84,8 +93,10 @@ internal sealed class PostgresFailure(
 
     private PostgresError Error() => (victim.Effect, how) switch
     {
+        (_, CallFailure.Error) when MayMeetNewerRow => PostgresError.ConcurrentUpdate,
+        (_, CallFailure.Throttled) when MayMeetNewerRow => PostgresError.Deadlock,
         (SqlEffect.Write or SqlEffect.Lock, CallFailure.Error) => PostgresError.Deadlock,
-        (_, CallFailure.Error) when isSerializable => PostgresError.NotSerializable,
+        (_, CallFailure.Error) when level == SqlIsolation.Serializable => PostgresError.NotSerializable,
         (not SqlEffect.Commit, CallFailure.Throttled) => PostgresError.LockTimeout,
         (SqlEffect.Read, CallFailure.Error) => PostgresError.StatementTimeout,
         _ => PostgresError.OutOfMemory,

@@ -39,6 +39,12 @@ internal sealed record SentSql(string Text, SqlEffect Effect, int Start)
         (Patterns.Of(@"^[( ]*(select|with)\b.*(\bfrom\b|\()|^execute\b"), SqlEffect.Read),
     ];
 
+    /// <summary>A name before a parenthesis, unless it is a keyword or a common built-in function.</summary>
+    private static readonly Regex OwnFunction = Patterns.Of(
+        @"^execute\b|('|\b(?!(select|from|join|lateral|on|using|where|and|or|not|in|any|all|exists|as|by|over"
+            + @"|filter|values|when|then|else|union|array|row|cast|coalesce|nullif|count|sum|min|max|avg|now"
+            + @"|lower|upper)\b)\w+) ?\(");
+
     private static readonly Regex MySqlRoutine = Patterns.Of(@"^create\b.*\bbegin\b|^begin not atomic");
 
     private static readonly Regex Parameter = Patterns.Of(@"'[^']*'|\$(?<number>[0-9]{1,5})|\?");
@@ -46,6 +52,12 @@ internal sealed record SentSql(string Text, SqlEffect Effect, int Start)
 
     /// <summary>The parameters as literals. The list may end early.</summary>
     public IReadOnlyList<string> Values { get; init; } = [];
+
+    /// <summary>
+    /// Whether a query of PostgreSQL calls a function that may write. The response never shows a write. But a
+    /// server can shut down before it responds to any statement, so that error fits a mere read too.
+    /// </summary>
+    public bool MayWrite { get; init; }
 
     public bool CanFail => Effect != SqlEffect.Other;
 
@@ -59,7 +71,7 @@ internal sealed record SentSql(string Text, SqlEffect Effect, int Start)
     public static bool Commits(List<SentSql> statements, bool isInTransaction) => statements switch
     {
         [.., { Effect: SqlEffect.Commit }] => isInTransaction || statements.Count > 1,
-        [.., { Effect: SqlEffect.Write } last] => !isInTransaction
+        [.., ({ Effect: SqlEffect.Write } or { MayWrite: true }) and var last] => !isInTransaction
             && statements.TrueForAll(static it => it.CanFail)
             && !last.Text.StartsWith("copy", StringComparison.OrdinalIgnoreCase),
         _ => false,
@@ -97,7 +109,11 @@ internal sealed record SentSql(string Text, SqlEffect Effect, int Start)
             words.Append(blank).Append(isQuoted ? "''" : written);
             previousEnd = token.End;
         }
-        return new(text.ToString(), EffectOf(words.ToString()), tokens[0].Start);
+        var effect = EffectOf(words.ToString());
+        return new(text.ToString(), effect, tokens[0].Start)
+        {
+            MayWrite = effect is SqlEffect.Read or SqlEffect.Lock && OwnFunction.IsMatch(words.ToString()),
+        };
     }
 
     private static List<SentSql> SplitMySql(string sql)
