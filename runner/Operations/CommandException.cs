@@ -17,6 +17,9 @@ internal sealed class CommandException(string message, int exitCode = ExitCode.F
     /// <summary>Further lines, such as a program's output. Each begins with its line break.</summary>
     public string Details { get; init; } = "";
 
+    /// <summary>Whether a search must end with this error, instead of going on or trying again.</summary>
+    public bool IsCertain { get; init; }
+
     public override string Message => Summary + Details;
 
     /// <summary>The error of the broker that has caused the failure, if it is known.</summary>

@@ -93,7 +93,7 @@ public sealed class HttpStandInTests : IDisposable
         var token = await Send(null, "POST /login", "grant_type=password", Form);
 
         var items = JsonNode.Parse(bulk.Body)!["items"]!.AsArray().Select(it => it!.AsObject().Single());
-        Assert.Equal(["delete 200", "index 201"], items.Select(it => $"{it.Key} {it.Value!["status"]}"));
+        Assert.Equal(["delete 404", "index 201"], items.Select(it => $"{it.Key} {it.Value!["status"]}"));
         Assert.Equal(["Elasticsearch"], bulk.Response.Headers.GetValues("X-Elastic-Product"));
         Assert.Equal("\"900150983cd24fb0d6963f7d28e17f72\"", upload.Response.Headers.ETag!.Tag);
         Assert.StartsWith("{\"access_token\":\"ey", token.Body);

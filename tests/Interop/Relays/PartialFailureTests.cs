@@ -62,12 +62,13 @@ public sealed class PartialFailureTests : IDisposable
         bool isForwarded, string result, int statusOfB)
     {
         using var front = new TappedStandIn(isForwarded ? _server.Url : null);
+        await front.Send("PUT /s/b", "", S3);
         FailInPart(front);
 
         var (status, body) = await front.Send("POST /s?delete", Deletion, S3, Signed);
 
         Assert.Equal((200, true), (status, body.Contains("<Error><Key>a</Key><Code>InternalError")));
-        Assert.Equal(result, string.Concat(front.Results));
+        Assert.Equal(result, string.Concat(front.Results.Skip(1)));
         Assert.Equal(statusOfB, (await front.Send("GET /s/b", "", S3)).Status);
     }
 

@@ -83,7 +83,7 @@ internal sealed class HazardSearch
                 .Select(hazard => _planner.RunOf(hazard.Kind)!);
             await Confirm([.. harmed.Except(shared), .. await Harmed([.. singles], pool)], pool);
         }
-        catch (CommandException error)
+        catch (CommandException error) when (!error.IsCertain)
         {
             _outcome.Warn($"A run with a hazard has no verdict: {error.Summary}");
         }

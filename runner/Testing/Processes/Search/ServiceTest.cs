@@ -70,7 +70,8 @@ internal sealed class ServiceTest(
             }
             throw;
         }
-        catch (CommandException error) when (overlap.HasOverlapped && !timer.IsCancellationRequested)
+        catch (CommandException error)
+            when (!error.IsCertain && overlap.HasOverlapped && !timer.IsCancellationRequested)
         {
             seen = error.Summary;
             await overlap.Void(VoidReason.Disturbance);

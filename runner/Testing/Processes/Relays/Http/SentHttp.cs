@@ -44,10 +44,14 @@ internal sealed record SentHttp(
     public SentHttp With(Func<string, string> headerOf)
     {
         var source = headerOf("x-amz-copy-source").Split('?')[0].TrimStart('/');
+
+        // Some SDKs send the header of S3 to each service of AWS, but a signature names its service.
+        var isForOther = headerOf("X-Amz-Target") is not ""
+            || headerOf("Authorization").Split(',')[0].Split('/') is [.., not "s3", "aws4_request"];
         var request = this with
         {
             AwsAction = headerOf("X-Amz-Target"),
-            IsForS3 = headerOf(S3Header) is not "" && headerOf("X-Amz-Target") is "",
+            IsForS3 = headerOf(S3Header) is not "" && !isForOther,
             CopySource = source is "" ? null : $"/{Uri.UnescapeDataString(source)}",
         };
         return request with

@@ -6,6 +6,7 @@ using System.Net.Sockets;
 using System.Threading.Tasks;
 using Testbed.Operations;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Common;
 using Testbed.Testing.Processes.Launchers;
 using Testbed.Testing.Processes.Relays;
 using Testbed.Testing.Processes.Setup;
@@ -83,7 +84,18 @@ internal sealed class RunServers(RunContext context) : IDisposable
         {
             Statuses = statuses,
             OnStatusUsed = rule => context.Warnings.TryRemove(UnusedWarningOf(rule), out _),
+            OnUnknown = (sent, what) => context.Keep(Task.FromException(ErrorOf(name, sent, what))),
         });
         return _standIns[^1];
     }
+
+    private CommandException ErrorOf(string name, SentHttp sent, string unknown) => new(
+        $"{context.Options.Name} has sent {sent.Method} {SecretForms.Hide(sent.Target)} to {name}, but the "
+            + $"stub does not know {unknown}. Forward to a real server with --http {name}=URL, or put the "
+            + $"answer into the file FOLDER{(sent.Names is [] ? "/index" : sent.Path)} and use "
+            + $"--http {name}=FOLDER.",
+        ExitCode.Usage)
+    {
+        IsCertain = true,
+    };
 }

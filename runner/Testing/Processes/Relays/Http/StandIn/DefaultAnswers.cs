@@ -1,4 +1,3 @@
-using System;
 using System.Buffers.Text;
 using System.Collections.Frozen;
 using System.Text;
@@ -10,19 +9,13 @@ namespace Testbed.Testing.Processes.Relays;
 /// </summary>
 internal static class DefaultAnswers
 {
-    private const string SearchVersion = """
-        {"version":{"number":"8.17.0","build_flavor":"default"},"tagline":"You Know, for Search"}
-        """;
-
     /// <summary>Some clients read the expiry from the token. This one ends in the year 2100.</summary>
     private static readonly string Token = Base64Url.EncodeToString("""{"alg":"HS256","typ":"JWT"}"""u8)
         + $".{Base64Url.EncodeToString("""{"sub":"testbed","exp":4102444800}"""u8)}.dGVzdGJlZA";
 
-    public static byte[] BodyOf(SentHttp request, string agent) =>
+    public static byte[] BodyOf(SentHttp request) =>
         request.Batch?.AnswerWith(FrozenSet<int>.Empty, answer: []) ?? Encoding.UTF8.GetBytes(request switch
         {
-            { Method: "GET", Names: [] } when agent.Contains("elastic", StringComparison.OrdinalIgnoreCase) =>
-                SearchVersion,
             { Method: "PUT" or "DELETE", IsForS3: true } => "",
             { Method: "GET", Query: "?location" or "?location=" } => "<LocationConstraint/>",
             _ when HttpMeaning.AsksForToken(request.Target, request.Body.ToArray()) =>

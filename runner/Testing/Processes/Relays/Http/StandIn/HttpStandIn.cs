@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Net;
+using System.Text;
 using System.Text.RegularExpressions;
 using System.Threading.Tasks;
 using Microsoft.AspNetCore.Http;
@@ -43,6 +44,9 @@ internal sealed class HttpStandIn : IDisposable
     public IReadOnlyList<StatusRule> Statuses { get; init; } = [];
 
     public Action<StatusRule>? OnStatusUsed { get; init; }
+
+    /// <summary>Gets a request that has no answer, and the part of it that is unknown.</summary>
+    public Action<SentHttp, string>? OnUnknown { get; init; }
 
     /// <summary>Returns null for a usable source. A URL may still contain placeholders.</summary>
     public static string? ProblemOf(string source)
@@ -103,7 +107,7 @@ internal sealed class HttpStandIn : IDisposable
         }
 
         // S3 stores a compressed object as it is.
-        var isObject = S3Calls.Of(sent) is S3Call.Put or S3Call.UploadPart && SearchAction.Of(sent) is null;
+        var isObject = S3Calls.Of(sent) is S3Call.Put or S3Call.UploadPart;
         body = isObject ? body : HttpBodies.Decompress(HeaderOf("Content-Encoding"), body);
         return (sent with { Body = body }).With(HeaderOf);
 
@@ -115,20 +119,41 @@ internal sealed class HttpStandIn : IDisposable
     {
         var rule = Statuses.FirstOrDefault(it => it.Fits(sent.Method, Uri.UnescapeDataString(sent.Path)));
         var isRead = sent.Method is "GET" or "HEAD";
-        var stored = isRead || rule is not { Status: >= 300 } ? _store.Answer(sent, headers) : null;
+        var isGiven = file is not null || rule is { Path: not null } or { Status: >= 300 };
+        var stored = isRead || rule is not { Status: >= 300 } ? StoredAnswerOf(sent, headers, isGiven) : null;
         if (file is null && stored is not null && (isRead || !stored.IsSuccess))
         {
             return stored;
         }
-        var answer = file ?? stored ?? new(200, DefaultAnswers.BodyOf(sent, $"{headers.UserAgent}"));
+        var answer = file ?? stored ?? new(200, DefaultAnswers.BodyOf(sent));
         if (rule is null)
         {
-            return answer;
+            return S3Calls.Of(sent) != S3Call.Read ? answer
+                : file is null ? S3Answers.NoSuchKey
+                : S3Conditions.Read(new(file.Body, file.ContentType), headers);
         }
         OnStatusUsed?.Invoke(rule);
         return file is null && sent.IsForS3 && rule.Status == StatusCodes.Status404NotFound
-            ? S3Objects.NoSuchKey
+            ? S3Answers.NoSuchKey
             : answer with { Status = rule.Status };
+    }
+
+    /// <summary>An unknown request does no harm if the user has given its answer.</summary>
+    private StandInAnswer? StoredAnswerOf(SentHttp sent, IHeaderDictionary headers, bool isGiven)
+    {
+        try
+        {
+            return _store.Answer(sent, headers);
+        }
+        catch (UnknownRequestException) when (isGiven)
+        {
+            return null;
+        }
+        catch (UnknownRequestException unknown)
+        {
+            OnUnknown?.Invoke(sent, unknown.Message);
+            return new(501, Encoding.UTF8.GetBytes($"Testbed's stub does not know {unknown.Message}."));
+        }
     }
 
     private static async Task Send(HttpContext context, SentHttp sent, StandInAnswer answer)

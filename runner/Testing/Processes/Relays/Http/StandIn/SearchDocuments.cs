@@ -5,10 +5,7 @@ using Testbed.Net;
 
 namespace Testbed.Testing.Processes.Relays;
 
-/// <summary>
-/// Holds the documents of Elasticsearch or OpenSearch, and applies writes to them. An update or a delete of a
-/// document that the service has never written succeeds, because the real server may have that document.
-/// </summary>
+/// <summary>Holds the documents of Elasticsearch or OpenSearch, and applies writes to them.</summary>
 internal sealed class SearchDocuments
 {
     private const int IdLength = 20;
@@ -31,41 +28,59 @@ internal sealed class SearchDocuments
         var id = action.Id ?? SystemRandom.Hex(IdLength / 2);
         action = action with { Id = id };
         var old = _all.GetValueOrDefault((action.Index, id));
-        var body = JsonBodies.ObjectOf(action.Body.Span) ?? [];
+        if ((action.Verb == SearchAction.Delete ? [] : JsonBodies.ObjectOf(action.Body.Span)) is not { } body)
+        {
+            return action.Failure(400, "document_parsing_exception", "the document is no JSON object");
+        }
+        var isUpdate = action.Verb == SearchAction.Update;
+        if (isUpdate && old?.Source is null && UpsertOf(body) is null)
+        {
+            return action.Failure(404, "document_missing_exception", $"[{id}]: document missing");
+        }
         if (ConflictOf(action, old) is { } reason)
         {
             return action.Failure(409, "version_conflict_engine_exception", $"[{id}]: {reason}");
         }
-        if (action.Verb == SearchAction.Update && old is { Source: null } && UpsertOf(body) is null)
-        {
-            return action.Failure(404, "document_missing_exception", $"[{id}]: document missing");
-        }
         var source = action.Verb switch
         {
             SearchAction.Delete => null,
-            SearchAction.Update when old?.Source is null && UpsertOf(body) is { } upsert => upsert,
-            SearchAction.Update => Merged(old?.Source ?? [], body["doc"] as JsonObject ?? []),
+            SearchAction.Update when old?.Source is { } before => Merged(before, body["doc"]!.AsObject()),
+            SearchAction.Update => UpsertOf(body),
             _ => body,
         };
+        if (isUpdate && $"{body["detect_noop"]}" != "false" && JsonNode.DeepEquals(source, old?.Source))
+        {
+            return ResultOf(old!, ("noop", 200));
+        }
         var version = action.OwnVersion ?? (old?.Version ?? 0) + 1;
         var written = _all[(action.Index, id)] = new(action.Index, id, source, version, _writeCount++);
-        var result = written.Describe();
-        (result["result"], result["status"]) = OutcomeOf(action, old);
+        return ResultOf(written, OutcomeOf(action, old));
+    }
+
+    private static JsonObject ResultOf(SearchDocument document, (string Result, int Status) outcome)
+    {
+        var result = document.Describe();
+        (result["result"], result["status"]) = outcome;
         result["_shards"] = SearchQueries.Shards;
         return result;
     }
 
     private static (string Result, int Status) OutcomeOf(SearchAction action, SearchDocument? old) =>
-        (action.Verb, old) switch
+        (action.Verb, old?.Source) switch
         {
-            (SearchAction.Delete, { Source: null }) => ("not_found", 404),
+            (SearchAction.Delete, null) => ("not_found", 404),
             (SearchAction.Delete, _) => ("deleted", 200),
-            (SearchAction.Update, null) or (_, { Source: not null }) => ("updated", 200),
+            (_, not null) => ("updated", 200),
             _ => ("created", 201),
         };
 
     private static string? ConflictOf(SearchAction action, SearchDocument? old)
     {
+        var (required, term) = (action.NumberOf("if_seq_no"), action.NumberOf("if_primary_term"));
+        if (required is not null && (old?.Source is null || required != old.SequenceNumber || term != 1))
+        {
+            return $"version conflict, no document has the required seqNo [{required}] and primary term";
+        }
         if (old is null)
         {
             return null;
@@ -73,10 +88,6 @@ internal sealed class SearchDocuments
         if (action.Verb == SearchAction.Create && old.Source is not null)
         {
             return "version conflict, document already exists";
-        }
-        if (action.NumberOf("if_seq_no") is { } required && required != old.SequenceNumber)
-        {
-            return $"version conflict, required seqNo [{required}], but it is [{old.SequenceNumber}]";
         }
         var versionMin = old.Version + ($"{action.Options["version_type"]}" == "external_gte" ? 0 : 1);
         return action.OwnVersion < versionMin

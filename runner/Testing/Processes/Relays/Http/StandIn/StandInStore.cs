@@ -12,13 +12,20 @@ internal sealed class StandInStore
     private readonly PlainResources _plain = new();
 
     /// <summary>Applies the request. Returns null if the default answer fits.</summary>
+    /// <exception cref="UnknownRequestException">Only the real server knows the answer.</exception>
     public StandInAnswer? Answer(SentHttp request, IHeaderDictionary headers)
     {
         lock (_lock)
         {
-            // A request to OpenSearch at AWS is signed like one to S3.
-            return _search.Answer(request)
-                ?? (request.IsForS3 ? _s3.Answer(request, headers) : _plain.Answer(request, headers));
+            if (SearchRequests.IsOne(request, $"{headers.UserAgent}"))
+            {
+                return _search.Answer(request);
+            }
+            if (request is { Method: "DELETE", Names: [_], Query: "", Body.IsEmpty: true, IsForS3: false })
+            {
+                _search.Answer(request);    // the path may be an index
+            }
+            return request.IsForS3 ? _s3.Answer(request, headers) : _plain.Answer(request, headers);
         }
     }
 }

@@ -13,7 +13,7 @@ internal sealed record StoredObject(byte[] Content, string? ContentType)
 
     public DateTimeOffset Modified { get; init; } = DateTimeOffset.UtcNow;
 
-    public string ETag => $"\"{HttpBodies.Md5Of(Content)}\"";
+    public string ETag { get; init; } = $"\"{HttpBodies.Md5Of(Content)}\"";
 
     public static StoredObject Of(byte[] content, IHeaderDictionary headers) =>
         new(content, headers.ContentType)
@@ -21,6 +21,9 @@ internal sealed record StoredObject(byte[] Content, string? ContentType)
             Metadata = headers.Where(static it => IsKept(it.Key))
                 .ToDictionary(static it => it.Key, static it => $"{it.Value}"),
         };
+
+    /// <summary>Some clients send the tag without its quotation marks.</summary>
+    public bool HasETag(string tag) => tag.Trim('"') == ETag.Trim('"');
 
     /// <summary>Returns the response to a GET, which may ask for one range of bytes.</summary>
     public StandInAnswer Read(IHeaderDictionary request)

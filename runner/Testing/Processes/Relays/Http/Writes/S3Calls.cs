@@ -39,6 +39,10 @@ internal static class S3Calls
             _ when !request.IsForS3 => S3Call.Other,
             ("GET", [_], _) when asked.TrueForAll(ListParameters.Contains) => S3Call.List,
             ("POST", [_], ["delete"]) => S3Call.DeleteSeveral,
+            ("GET", [_], ["uploads"] or ["prefix", "uploads"]) => S3Call.ListUploads,
+            ("GET", [_], ["location"]) => S3Call.Locate,
+            ("HEAD" or "PUT", [_], []) when request.Body.IsEmpty || Parse(request.Body) is not null =>
+                S3Call.RequireBucket,
             (_, [] or [_], _) => S3Call.Other,
             ("GET" or "HEAD", _, []) => S3Call.Read,
             ("PUT", _, []) => request.CopySource is null ? S3Call.Put : S3Call.Copy,
@@ -106,4 +110,11 @@ internal enum S3Call
     UploadPart,
     CompleteUpload,
     AbortUpload,
+    ListUploads,
+
+    /// <summary>GetBucketLocation.</summary>
+    Locate,
+
+    /// <summary>HeadBucket or CreateBucket.</summary>
+    RequireBucket,
 }
