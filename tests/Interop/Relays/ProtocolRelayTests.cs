@@ -147,7 +147,7 @@ public sealed class ProtocolRelayTests : IDisposable
     [Theory]
     [InlineData("*2\r\n$4\r\nINCR\r\n$1\r\na\r\n", "Unknown INCR INCR")]
     [InlineData("GET /key\r\n", "Unknown 10 bytes ")]
-    [InlineData("PRI * HTTP/2.0\r\n\r\n", "Unknown 18 bytes ")]
+    [InlineData("PRI * HTTP/2.0\r\n\r\n", "Http2 18 bytes ")]
     [InlineData("\0\0\0\u0001", "Unknown 4 bytes ")]
     [InlineData("\u0016\u0003\u0001", "Encrypted 3 bytes ")]
     public async Task Other_protocols_pass_in_turns(string request, string seen)

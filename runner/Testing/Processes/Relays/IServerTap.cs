@@ -39,6 +39,10 @@ internal sealed record ServerRequest(ServerProtocol Protocol, string Shown, stri
     /// <summary>Whether the request is known to write or to commit.</summary>
     public bool Changes { get; init; }
 
+    /// <summary>Whether the relay passes the bytes on without knowing their meaning.</summary>
+    public bool IsOpaque =>
+        Protocol is ServerProtocol.Unknown or ServerProtocol.Encrypted or ServerProtocol.Http2;
+
     /// <summary>Null for other protocols.</summary>
     public SentHttp? Http { get; init; }
 }
@@ -48,6 +52,9 @@ internal enum ServerProtocol
     Unknown,
     Encrypted,
     Http,
+
+    /// <summary>HTTP/2 without TLS, as gRPC uses it. The relay passes it on unread.</summary>
+    Http2,
     Postgres,
     MySql,
     Mongo,

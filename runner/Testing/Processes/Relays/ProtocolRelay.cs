@@ -176,6 +176,11 @@ internal sealed class ProtocolRelay : IDisposable
             return await new PostgresDialogue(link, _tls).Follow();
         }
         await new HttpDialogue(link).Follow();
-        return link.Client.Unread is [0x16, 3, ..] ? ServerProtocol.Encrypted : ServerProtocol.Unknown;
+        return link.Client.Unread switch
+        {
+            [0x16, 3, ..] => ServerProtocol.Encrypted,
+            var bytes when bytes.StartsWith("PRI * HTTP/2"u8) => ServerProtocol.Http2,
+            _ => ServerProtocol.Unknown,
+        };
     }
 }

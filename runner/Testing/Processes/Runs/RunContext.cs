@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Testing.Processes.Relays;
 using Testbed.Testing.Processes.Setup;
 using Testbed.Testing.Processes.Verdicts;
 
@@ -64,6 +65,8 @@ internal sealed class RunContext
     public AskedTopics Topics { get; } = new();
 
     public AcceptedRequests Requests { get; }
+
+    public RelayTraffic Traffic { get; } = new();
 
     public PostOverlap Overlap { get; }
 

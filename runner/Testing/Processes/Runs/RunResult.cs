@@ -32,6 +32,9 @@ internal sealed record RunResult(
     /// <summary>Observations that may explain why the service does not work.</summary>
     public IReadOnlyList<string> Hints { get; init; } = [];
 
+    /// <summary>Whether a relay has read no request in a run without faults. The hints say why.</summary>
+    public bool HasUnreadServer { get; init; }
+
     public Instant End { get; init; }
 
     /// <summary>The output of each instance.</summary>

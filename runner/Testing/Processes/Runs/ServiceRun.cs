@@ -92,6 +92,7 @@ internal sealed class ServiceRun(TestOptions options, ServiceProfile profile, Ru
             _parts = parts;
             parts.Instances.StartAll();
             await AwaitVerdict();
+            await context.Rethrow();
             var result = await Finish(_record ?? empty, _verdict);
             parts.Instances.Logs.ForEach(static it => it.Output.IsClosed = true);
             return MustBeRepeated() ? null : result;
@@ -286,6 +287,7 @@ internal sealed class ServiceRun(TestOptions options, ServiceProfile profile, Ru
         options.Secrets.AddRun(record);
         options.Secrets.AddRecords(items.Select(static it => it.Record).OfType<ComparedRecord>());
         var repeats = IsBaseline ? SetupHints.OfResponses(options, events) : [];
+        List<string> unread = IsBaseline ? [.. context.Traffic.Problems(options)] : [];
         return new(record, verdict, record.OutputOf(profile.Settings), events)
         {
             End = context.Events.Now,
@@ -293,7 +295,8 @@ internal sealed class ServiceRun(TestOptions options, ServiceProfile profile, Ru
             Behavior = IsBaseline ? Parts.ReadBehavior() : profile.Behavior,
             MissingTopics = [.. context.Topics.Missing],
             Warnings = [.. Parts.Decoder.Warnings, .. context.Warnings.Keys, .. repeats],
-            Hints = [.. SetupHints.OfFootprint(options, Parts.Store.Footprint)],
+            Hints = [.. unread, .. SetupHints.OfFootprint(options, Parts.Store.Footprint)],
+            HasUnreadServer = unread is not [],
             PendingFailure = Parts.Dumps.PendingFailure,
             HasHalted = _hasHalted,
             RowsBefore = _rowsBefore,

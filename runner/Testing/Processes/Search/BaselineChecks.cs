@@ -52,6 +52,10 @@ internal sealed class BaselineChecks(TestOptions options, ServiceProfile profile
                     + "test would miss its real work. Check the inputs and the responses of its servers. If "
                     + "that topic is a result, name it with --compare.");
         }
+        if (run is { HasUnreadServer: true, Case.Inputs: null })    // a few inputs may not need each server
+        {
+            throw run.NoVerdict("a relay has read no request, so the test cannot make its server fail.");
+        }
     }
 
     /// <summary>A database that keeps the rows of the run before would hide each loss.</summary>

@@ -64,7 +64,7 @@ internal sealed class FaultChoices(TestOptions options, ServiceBehavior behavior
     /// <summary>A write counts more than a read, and a read more than a login.</summary>
     private static double ShareOf(ServerRequest? request) => request switch
     {
-        null or { Changes: true } or { Protocol: ServerProtocol.Unknown or ServerProtocol.Encrypted } => 1,
+        null or { Changes: true } or { IsOpaque: true } => 1,
         { CanFail: true } => 0.6,
         _ => 0.2,
     };

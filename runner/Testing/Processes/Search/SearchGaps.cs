@@ -115,8 +115,7 @@ internal sealed class SearchGaps(TestOptions options, CallCensus census)
         }
     }
 
-    private static bool IsOpaque(FaultCandidate seen) =>
-        seen.Call.Request?.Protocol is ServerProtocol.Unknown or ServerProtocol.Encrypted;
+    private static bool IsOpaque(FaultCandidate seen) => seen.Call.Request is { IsOpaque: true };
 
     private string WordsOf(FaultCandidate seen)
     {

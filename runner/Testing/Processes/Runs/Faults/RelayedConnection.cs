@@ -25,6 +25,7 @@ internal sealed class RelayedConnection(
     public async Task<ProxyAction> OnRequest(ServerRequest request)
     {
         process.HasCalledServer = true;
+        context.Traffic.Add(server, request);
         if (!context.Progress.HasBegun)
         {
             if (request.Http is { } early)
