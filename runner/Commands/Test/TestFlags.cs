@@ -161,7 +161,8 @@ internal sealed class TestFlags
     {
         Description = "Allows only these faults and hazards, and fails on their harm: "
             + $"{string.Join(", ", ProcessFaults.Names)}. 'default' stands for those up to 'fail', and "
-            + "reports the harm of the others as a risk. 'hazards' stands for all.",
+            + "for the hazards that each cluster has. It reports the harm of the others as a risk. 'hazards' "
+            + "stands for all.",
         HelpName = "name,...",
     };
 

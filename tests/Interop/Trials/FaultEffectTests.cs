@@ -71,8 +71,14 @@ public sealed class FaultEffectTests
     }
 
     [FactWith(Need.ConfluentPython)]
-    public async Task A_service_that_halts_after_a_failed_write_is_started_again() =>
-        Assert.True((await Run(With("HALTS", "1"), "fail,1,before,produce,invoices,2,0")).HasHalted);
+    public async Task A_service_that_halts_after_a_failed_write_is_stuck()
+    {
+        var options = With("HALTS", "1") with { TimeoutMs = 10_000 };
+
+        var run = await RunUnjudged(options, "fail,1,before,produce,invoices,2,0");
+
+        Assert.Matches("is stuck.*after a failed write, but has not exited", run.Finding?.Description);
+    }
 
     [FactWith(Need.ConfluentPython)]
     public async Task A_second_instance_takes_over_from_a_frozen_one()
@@ -102,6 +108,13 @@ public sealed class FaultEffectTests
 
     private static async Task<RunResult> Run(TestOptions options, string fault)
     {
+        var run = await RunUnjudged(options, fault);
+        Assert.Null(run.Finding?.Description);
+        return run;
+    }
+
+    private static async Task<RunResult> RunUnjudged(TestOptions options, string fault)
+    {
         var baseline = await Baseline.Value;
         Assert.Equal((null, 6), (baseline.Finding?.Description, baseline.Output.Results.Count));
 
@@ -113,7 +126,6 @@ public sealed class FaultEffectTests
 
         var run = await starter.Run("", one, RunPurpose.Search);
 
-        Assert.Null(run.Finding?.Description);
         Assert.Equal([fault.Split(',')[0]], run.FaultNames);
         return run;
     }

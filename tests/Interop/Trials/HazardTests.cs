@@ -63,7 +63,9 @@ public sealed class HazardTests : IDisposable
     [Fact]
     public void Each_hazard_has_a_test_of_its_effect() => Assert.Equal(
         HazardChoice.Possible.Select(static kind => CallWords.Name(kind)).Order(),
-        Harms.Select(static row => $"{row[0]}").Concat(["compression", "open-transaction"]).Order());
+        Harms.Select(static row => $"{row[0]}")
+            .Concat(["compression", "open-transaction", "graceful-stop"])
+            .Order());
 
     [TheoryWith(Need.ConfluentPython)]
     [MemberData(nameof(Harms))]
@@ -150,6 +152,14 @@ public sealed class HazardTests : IDisposable
         var summary = XDocument.Load(report).Descendants("system-out").First().Value;
         Assert.Matches("But it has 1 risk.*\n(.*\n)*Risk aborted-input: .*\n  When: .*\n  Cure: .*", summary);
         Assert.Matches(@"no run had the hazard duplicate.*Raise --runs", summary);
+    }
+
+    [FactWith(Need.ConfluentPython)]
+    public async Task A_loss_at_the_crash_of_a_broker_fails_a_default_search()
+    {
+        var result = await Search(1, "--runs", "1", "--env", "FLAW=leader-loss");
+
+        Assert.Matches("leader-loss|refused-in-flight", $"{result["failure"]!["case"]}");
     }
 
     [FactWith(Need.Long | Need.ConfluentPython)]

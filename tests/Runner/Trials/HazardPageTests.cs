@@ -53,7 +53,8 @@ public sealed class HazardPageTests
 
     private static string LinesOfTools(Hazard hazard)
     {
-        var (processes, simulator) = (WordsOf(hazard.InProcesses), WordsOf(hazard.InSimulator));
+        var processes = hazard.IsInEachCluster ? "fails on its harm by default" : WordsOf(hazard.InProcesses);
+        var simulator = WordsOf(hazard.InSimulator);
         var isOwnFault = hazard.InProcesses.Faults is [var fault] && EffectNames.Of(fault) == hazard.Name;
         if (processes == simulator)
         {

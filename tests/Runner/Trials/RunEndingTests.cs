@@ -46,9 +46,6 @@ public sealed class RunEndingTests
     [InlineData("Search", "refused", "Incomplete", "Stuck at 90100")]
     [InlineData("Search", "unread", "Right", "Stuck at 30100")]
     [InlineData("Search", "finished unread", "Incomplete", "Fail at 0")]
-    [InlineData("Search", "halts", "Incomplete", "Restart at 8000")]
-    [InlineData("Search", "halts feeding", "Right", "Restart at 8000")]
-    [InlineData("Search", "halts committed hides", "Incomplete", "Fail at 30000")]
     [InlineData("Search", "committed feeding", "Broken", "never")]
     [InlineData("Search", "committed in-fault", "Right", "never")]
     [InlineData("Repetition", "committed", "Incomplete", "Fail at 300")]
@@ -101,7 +98,6 @@ public sealed class RunEndingTests
         Store = words.Contains("empty") ? StoreContent.Empty
             : words.Contains("waiting") ? StoreContent.HasWork
             : StoreContent.Unknown,
-        MayHalt = words.Contains("halts"),
     };
 
     private static string EndOf(RunEnding ending, RunState state, Judgement judgement)

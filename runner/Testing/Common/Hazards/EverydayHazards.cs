@@ -6,7 +6,7 @@ namespace Testbed.Testing.Common;
 /// <summary>The hazards that each service meets sooner or later. Their harm is a failure.</summary>
 internal static class EverydayHazards
 {
-    private const string Subject = "Groups, processes and connections";
+    public const string Subject = "Groups, processes and connections";
 
     public static IReadOnlyList<Hazard> All { get; } =
     [

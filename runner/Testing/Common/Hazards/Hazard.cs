@@ -24,6 +24,9 @@ internal sealed record Hazard(string Name, string Subject)
     /// <summary>The usual defence of a service, in whole sentences.</summary>
     public required string Cure { get; init; }
 
+    /// <summary>Whether each cluster meets the condition, so that `testbed test` fails on harm.</summary>
+    public bool IsInEachCluster { get; init; }
+
     /// <summary>How `testbed test` covers it.</summary>
     public HazardCoverage InProcesses { get; init; } = HazardCoverage.OwnRuns;
 

@@ -28,4 +28,5 @@ internal enum HazardKind
     LeaderLoss,
     RefusedInFlight,
     KafkaOutage,
+    GracefulStop,
 }

@@ -4,8 +4,8 @@ using Testbed.Sim.Faults;
 namespace Testbed.Testing.Common;
 
 /// <summary>
-/// What Kafka does not promise, and what a service meets only in some set-ups. A test cannot see the set-up,
-/// so harm from one of these is a risk by default.
+/// What Kafka does not promise, and what has runs of its own. A service meets most of these only in some
+/// set-ups. A test cannot see the set-up, so their harm is a risk by default.
 /// </summary>
 internal static class KafkaHazards
 {
@@ -155,6 +155,7 @@ internal static class KafkaHazards
             Effect = "A leader dies with a record that its followers do not have yet.",
             Condition = "A broker crashes.",
             Cure = "Set acks=all, and wait for each delivery report before you commit.",
+            IsInEachCluster = true,
         },
         new(HazardKind.RefusedInFlight, Replication)
         {
@@ -162,13 +163,23 @@ internal static class KafkaHazards
                 + "The retry then comes last.",
             Condition = "A leader changes, or briefly has too few replicas.",
             Cure = "Set enable.idempotence=true.",
+            IsInEachCluster = true,
         },
         new(HazardKind.KafkaOutage, Replication)
         {
             Effect = "No broker can be reached for a while, also at a start, and the client reports errors.",
             Condition = "The network fails, or the whole cluster restarts.",
             Cure = "Keep polling, because clients connect again by themselves. Exit after a fatal error.",
+            IsInEachCluster = true,
             InSimulator = HazardCoverage.ByFaults(CallEffect.CutOff, CallEffect.Outage),
+        },
+        new(HazardKind.GracefulStop, EverydayHazards.Subject)
+        {
+            Effect = "The service gets SIGTERM before it has committed its finished work. If it exits "
+                + "without that commit, its successor repeats the work.",
+            Condition = "Repeated results should be as rare as crashes, and not come with each deployment.",
+            Cure = "Handle SIGTERM: finish the present records, commit them, and close the consumer.",
+            InSimulator = HazardCoverage.ByFaults(CallEffect.Deploy),
         },
     ];
 }

@@ -20,6 +20,9 @@ internal sealed class ExpectedOutput(ResultRules rules, RunOutput baseline)
     /// <summary>A hazard may add inputs, and so move the others to other offsets.</summary>
     public bool HasHazards { get; init; }
 
+    /// <summary>Whether no result of an input may repeat, also if that is allowed after a crash.</summary>
+    public bool ForbidsRepeats { get; init; }
+
     public InputLinks Links { get; } = new(baseline.Inputs);
 
     /// <summary>A dump counts also if it is empty.</summary>
@@ -54,13 +57,25 @@ internal sealed class ExpectedOutput(ResultRules rules, RunOutput baseline)
             IdsOf(topic, rules.Counted(baseline, topic))?.InputsToSkip(rules.Counted(actual, topic)))
         .FirstOrDefault(static it => it is [_, ..]) ?? [];
 
+    /// <summary>Returns the numbers of the inputs with a result, and null if a result names none.</summary>
+    public HashSet<int?> Sources() =>
+    [
+        .. rules.Batches.Split(baseline.Results).Where(static it => !it.MayBeExtra)
+            .Select(it => Links.SureSourceOf(rules.Fields.Kept(it))),
+        .. baseline.Parked.Select(static it => (int?)it.Number),
+    ];
+
+    /// <summary>Returns the topics in which --ordered finds two results whose order it can check.</summary>
+    public IEnumerable<string> OrderedTopics() =>
+        from topic in Topics
+        let all = rules.Counted(baseline, topic)
+        where TopicComparison.Neighbours(rules, all).Any(static it => it.One.Partition == it.Next.Partition)
+        select topic;
+
     /// <summary>Returns the inputs without a result, if each result names its input.</summary>
     public List<RunInput> Unanswered()
     {
-        var sources = rules.Batches.Split(baseline.Results).Where(static it => !it.MayBeExtra)
-            .Select(it => Links.SureSourceOf(rules.Fields.Kept(it)))
-            .Concat(baseline.Parked.Select(static it => (int?)it.Number))
-            .ToHashSet();
+        var sources = Sources();
         var mergesInputs = rules.Settings.Expectation == Expectation.LastPerKey;
         return sources.Count == 0 || sources.Contains(null) || mergesInputs
             ? []
@@ -124,7 +139,21 @@ internal sealed class ExpectedOutput(ResultRules rules, RunOutput baseline)
         var expected = rules.Counted(baseline, topic);
         var got = Counted(actual, topic, expected);
         var overwritten = StoredValues.Compare(rules, expected, got, HaveOrder(actual));
-        return [.. new TopicComparison(rules, expected, expected).Compare(got), .. overwritten];
+        var repeats = ForbidsRepeats ? Repeats(expected, got) : [];
+        return [.. new TopicComparison(rules, expected, expected).Compare(got), .. overwritten, .. repeats];
+    }
+
+    /// <summary>A record that comes from no input may repeat, such as one that each start writes.</summary>
+    private IEnumerable<RunFinding> Repeats(List<ComparedRecord> expected, List<ComparedRecord> got)
+    {
+        if (rules.Settings.Expectation != Expectation.AtLeastOnce)
+        {
+            return [];
+        }
+        var strict = rules with { Settings = rules.Settings with { Expectation = Expectation.ExactlyOnce } };
+        var linked = expected.FindAll(it => Links.SourceOf(rules.Fields.Kept(it)) is not null);
+        return new TopicComparison(strict, linked, linked).Compare(got)
+            .Where(static it => it.Kind == FindingKind.Repeated);
     }
 
     /// <summary>Kafka orders only the inputs of one partition.</summary>

@@ -17,6 +17,18 @@ internal sealed class TopicComparison(
     public List<RunFinding> Compare(List<ComparedRecord> actual) =>
         [.. rules.CountsLastValues(allowed) ? CompareLast(actual) : CompareAll(actual)];
 
+    /// <summary>
+    /// Returns each record with the next one of its key. Only the first copy of a record counts. Records
+    /// without a key need a topic with one partition.
+    /// </summary>
+    public static IEnumerable<(ComparedRecord One, ComparedRecord Next)> Neighbours(
+        ResultRules rules, IEnumerable<ComparedRecord> records) =>
+        records.DistinctBy(rules.Fields.IdentityOf)
+            .Where(static it => it.Origin != RecordOrigin.Dump)
+            .GroupBy(rules.Fields.KeyOf)
+            .Where(it => it.Key is not "" || rules.Settings.Partitions == 1)
+            .SelectMany(static it => it.Zip(it.Skip(1)));
+
     private static string More(int count) => count > 1 ? $", and {count - 1} more" : "";
 
     private IEnumerable<RunFinding> CompareAll(List<ComparedRecord> actual)
@@ -103,18 +115,11 @@ internal sealed class TopicComparison(
         };
     }
 
-    /// <summary>
-    /// Only the first copy of a record counts. Records without a key need a topic with one partition.
-    /// </summary>
     private RunFinding? Reordered(List<ComparedRecord> actual)
     {
         var firsts = actual.DistinctBy(_fields.IdentityOf).ToDictionary(_fields.IdentityOf);
-        var neighbours = required.DistinctBy(_fields.IdentityOf)
-            .Where(it => it.Origin != RecordOrigin.Dump && firsts.ContainsKey(_fields.IdentityOf(it)))
-            .GroupBy(_fields.KeyOf)
-            .Where(it => it.Key is not "" || rules.Settings.Partitions == 1)
-            .SelectMany(static it => it.Zip(it.Skip(1)));
-        foreach (var (one, next) in neighbours)
+        var present = required.Where(it => firsts.ContainsKey(_fields.IdentityOf(it)));
+        foreach (var (one, next) in Neighbours(rules, present))
         {
             var earlier = firsts[_fields.IdentityOf(one)];
             var later = firsts[_fields.IdentityOf(next)];

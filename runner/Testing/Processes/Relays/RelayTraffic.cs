@@ -33,11 +33,15 @@ internal sealed class RelayTraffic
         }
     }
 
-    /// <summary>Returns a reason and its fix for each server whose relay has been of no use.</summary>
+    /// <summary>
+    /// Returns a reason and its fix for each server whose relay has been of no use. One for dead letters is
+    /// called only after a fault.
+    /// </summary>
     public IEnumerable<string> Problems(TestOptions options) =>
         from server in options.Relays.Select(static it => it.Name)
             .Concat(options.HttpServers.Select(static it => it.Name))
-            .Except([.. options.LeftOut, .. _read.Keys])
+            .Except([.. options.LeftOut, .. options.DeadLetters, .. _read.Keys])
+        where !TopicRoles.IsSurelyForDeadLetters(server)
         let problem = ProblemOf(server, options)
         where problem is not null
         select problem;

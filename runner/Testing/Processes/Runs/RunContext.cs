@@ -76,6 +76,9 @@ internal sealed class RunContext
     /// <summary>True once the first fault has begun.</summary>
     public bool HasMetFault { get; set; }
 
+    /// <summary>Why a pass would not show that the service survives the run's hazard, or null.</summary>
+    public string? Doubt { get; set; }
+
     /// <summary>Whether calls to this topic or server keep a run alive. A heartbeat must not.</summary>
     public bool IsWork(string subject) => Options.Inputs.Any(it => it.Topic == subject)
         || TopicRoles.IsForRetries(subject)

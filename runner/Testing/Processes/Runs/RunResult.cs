@@ -54,8 +54,8 @@ internal sealed record RunResult(
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>Whether the run has started a process again that had stopped its work.</summary>
-    public bool HasHalted { get; init; }
+    /// <inheritdoc cref="RunContext.Doubt"/>
+    public string? Doubt { get; init; }
 
     /// <summary>The aimed faults that have happened. A fault needs its call to happen.</summary>
     public IEnumerable<RunEvent> Faults => Events.Where(static it => it.Fault is not null);

@@ -34,7 +34,6 @@ internal sealed class RunWatch(
         HasOutbox = store.Exists && context.Behavior.WorksAfterCommit,
         PublishesAfterCommit = context.Behavior.PublishesAfterCommit,
         HasMetRefusals = faults.HasRefusedSeveral,
-        MayHalt = faults.FailedWriter is { IsGone: false },
         IdleMs = context.Events.IdleMs,
         StalledMs = context.Events.StalledMs,
     };
@@ -82,6 +81,9 @@ internal sealed class RunWatch(
                 $"{exited.Name} has exited with code 0 before all work was committed",
             _ when last is { Result: [_, ..], Request: not null } =>
                 $"it last {last.Description}, which {last.Result}",
+            _ when faults.FailedWriter is { IsGone: false } writer && state.IdleMs > RestMs =>
+                $"{writer.Name} has stopped its work after a failed write, but has not exited. Let it exit "
+                    + "then, so that its supervisor starts it again",
             _ when unread.Count > 0 => $"it has not read {CallWords.Some(unread)} to the end",
             _ when context.Calls.HasOpenTransaction => "it has not ended its transaction",
             _ when Readiness.IsStarting => "a program has not taken up its work again",

@@ -38,7 +38,6 @@ internal sealed class ServiceRun(TestOptions options, ServiceProfile profile, Ru
     private Instant _lookedAt;
     private Instant? _predictedAt;    // the last activity after which the run has tried to predict
     private Instant? _restingSince;    // set once the likely result is known
-    private bool _hasHalted;
 
     /// <summary>The present wait of the run, in words for a progress line.</summary>
     public string Phase { get; private set; } = "starting the cluster";
@@ -132,12 +131,7 @@ internal sealed class ServiceRun(TestOptions options, ServiceProfile profile, Ru
             };
             Phase = Parts.Watch.PhaseOf(state, Parts.Feeder.HasBegun);
             Suspicion = _ending.IsSuspicious(state) ? _verdict.Finding : null;
-            await (_ending.Next(state) switch
-            {
-                RunStep.Judge => CollectAndJudge(state),
-                RunStep.Restart => RestartHalted(),
-                _ => Predict(state),
-            });
+            await (_ending.Next(state) == RunStep.Judge ? CollectAndJudge(state) : Predict(state));
         }
     }
 
@@ -258,19 +252,6 @@ internal sealed class ServiceRun(TestOptions options, ServiceProfile profile, Ru
         await context.Until(() => context.Events.IdleMs >= _ending.PatienceMs, options.TimeoutMs, LookMs);
     }
 
-    private async Task RestartHalted()
-    {
-        var process = Parts.Faults.FailedWriter!;
-        if (process.TryClaim())
-        {
-            _hasHalted = true;
-            var words = $"was killed, because it had made no progress for {CallWords.Time(_ending.HaltMs)}";
-            Parts.Context.Events.Add(process, EntryKind.End, words);
-            await Parts.Instances.Replace(process);
-            Parts.Context.Events.OnProgress();
-        }
-    }
-
     /// <summary>Decodes the records of the events while the registry still runs.</summary>
     private async Task<RunResult> Finish(RunRecord record, Verdict verdict)
     {
@@ -301,7 +282,7 @@ internal sealed class ServiceRun(TestOptions options, ServiceProfile profile, Ru
             Hints = [.. unread, .. SetupHints.OfFootprint(options, Parts.Store.Footprint)],
             HasUnreadServer = unread is not [],
             PendingFailure = Parts.Dumps.PendingFailure,
-            HasHalted = _hasHalted,
+            Doubt = context.Doubt,
             RowsBefore = _rowsBefore,
         };
     }

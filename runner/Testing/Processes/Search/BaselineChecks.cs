@@ -104,6 +104,28 @@ internal sealed class BaselineChecks(TestOptions options, ServiceProfile profile
         }
     }
 
+    /// <exception cref="CommandException">--ordered has nothing to check.</exception>
+    public void RequireOrder(RunResult baseline)
+    {
+        if (!options.IsOrdered)
+        {
+            return;
+        }
+        var expected = profile.ExpectedOf(baseline.Case);
+        var ordered = expected.OrderedTopics().ToList();
+        var unordered = expected.Topics.Except(ordered).ToList();
+        var why = "no two of its results have the same key and the same partition";
+        if (ordered is [])
+        {
+            var advice = options.Expectation == Expectation.LastPerKey
+                ? "--expect last-per-key keeps only one for each key, so remove one of the two flags."
+                : $"Check that {options.Name} gives its results a key, and feed several inputs for one key. "
+                    + "The lines of --dump have no order.";
+            throw CommandException.NothingRun($"--ordered has nothing to check, because {why}. {advice}");
+        }
+        outcome.NotShown.AddRange(unordered.Select(topic => $"the order in {topic}, because {why}."));
+    }
+
     public void Describe(RunResult baseline)
     {
         var output = baseline.Output;
@@ -118,6 +140,11 @@ internal sealed class BaselineChecks(TestOptions options, ServiceProfile profile
         if (_rules.Batches.Found.Any())
         {
             outcome.Tell($"These are batches, and each item counts: {CallWords.List(_rules.Batches.Found)}.");
+        }
+        foreach (var program in profile.Behavior.StandbyPrograms)
+        {
+            var name = options.Programs[program - 1].Name;
+            outcome.Tell($"An instance of {name} does not read, so the test takes it for a standby.");
         }
         NameVaryingFields(baseline);
         foreach (var warning in WarningsOfInputs(baseline).Concat(WarningsOfFlags(baseline)))
@@ -193,10 +220,6 @@ internal sealed class BaselineChecks(TestOptions options, ServiceProfile profile
         {
             yield return $"Without faults, {options.Name} dead-letters {CallWords.Count(count, "input")} in "
                 + $"{topic}.";
-        }
-        if (options.IsOrdered && options.Dumps.Count > 0)
-        {
-            yield return "--ordered does not apply to the lines of --dump.";
         }
         if (options.Check is null && profile.ExpectedOf(baseline.Case).Unanswered() is [var first, ..] silent)
         {

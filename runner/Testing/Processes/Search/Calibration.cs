@@ -29,6 +29,12 @@ internal sealed class Calibration(RunStarter starter, TestOutcome outcome)
         Checks.WarnOfChangingGroup(first, second);
         var runs = Compare(first, Require(second));
         Checks.RequirePaths(runs.Baseline.Output);
+        if (runs.Failure is null && other.FaultNames is [])
+        {
+            var silent = new SilentInputs(starter, runs.Baseline);
+            await silent.RequireLastResults();
+            runs = await silent.FindFullerRun() is { } fuller ? Compare(runs.Baseline, fuller) : runs;
+        }
         if (runs.Failure is null)
         {
             Checks.Describe(runs.Baseline);

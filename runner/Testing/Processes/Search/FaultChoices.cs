@@ -15,7 +15,6 @@ internal sealed class FaultChoices(TestOptions options, ServiceBehavior behavior
     /// <summary>No call is held beyond a longer max.poll.interval.ms.</summary>
     public const long PollIntervalMaxMs = 20_000;
 
-    private const long GraceMs = 10_000;
     private const long TakeoverMaxMs = 15_000;
     private const long RefusalMs = 300;
     private const long OutageMs = 2_000;
@@ -43,6 +42,14 @@ internal sealed class FaultChoices(TestOptions options, ServiceBehavior behavior
         from form in FormsOf(new(call.Process.Seat.Program, effect, isAfter, call.Kind, "", 1, forMs))
         where effect != CallEffect.Fail || call.CanFailBy(form.Fault)
         select (form.Fault, weight * form.Share * ShareOf(call.Request));
+
+    /// <summary>
+    /// Whether the requests point to this fault. A service whose calls overlap may commit beyond one that is
+    /// still open, and each commit is beyond its first call.
+    /// </summary>
+    public bool IsSuspected(ObservedCall call, AtCall fault) => behavior.OverlapsCalls
+        && fault.Effect == CallEffect.Hang
+        && call is { Request.Changes: true, Items: [{ Name.Nth: 1 }, ..] };
 
     private static (AtCall Fault, double Share)[] FormsOf(AtCall fault)
     {
@@ -74,7 +81,7 @@ internal sealed class FaultChoices(TestOptions options, ServiceBehavior behavior
         // The runs without faults have seen only the rest of a timer's interval.
         CallEffect.Hang => Math.Max(
             HangMinMs + (behavior.CommitDelayMs * 5 / 4), CommitsByTimer ? RunEnding.AutoCommitMs : 0),
-        CallEffect.Deploy => GraceMs,
+        CallEffect.Deploy => ProcessFaults.GraceMs,
         CallEffect.Hold => HoldMaxMs,
         CallEffect.Freeze => TakeoverMaxMs,
         CallEffect.Refuse => RefusalMs,
@@ -107,8 +114,9 @@ internal sealed class FaultChoices(TestOptions options, ServiceBehavior behavior
         {
             (_, ServiceCallKind.Consume or ServiceCallKind.HttpServe) => 0,
 
-            // A hang finds what a kill finds, and also a commit by a timer. It takes as long as that timer.
-            (CallEffect.Hang, _) when isWrite => CommitsByTimer ? 9 : 1,
+            // A hang finds what a kill finds, and also a commit by a timer or by another thread. It takes as
+            // long as that timer.
+            (CallEffect.Hang, _) when isWrite => CommitsByTimer || behavior.OverlapsCalls ? 9 : 1,
             (CallEffect.Kill, ServiceCallKind.SendOffsets) => 3,
             (CallEffect.Kill, _) => 7,
             (CallEffect.LoseResponse, ServiceCallKind.Commit or ServiceCallKind.SendOffsets) => 1,

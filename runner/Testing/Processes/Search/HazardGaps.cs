@@ -26,9 +26,12 @@ internal static class HazardGaps
             var advice = choice.SeeksRisks ? $"Raise {limit}, or add" : "Add";
             yield return $"no run had the hazard {CallWords.Some(untried)}. {advice} --faults hazards.";
         }
-        foreach (var name in NamesOf(HazardResult.Unsure))
+        foreach (var kind in HazardChoice.Possible.Where(it => outcome.Hazards[it] == HazardResult.Unsure))
         {
-            yield return $"whether {name} does harm, because no run was sure. Try --faults {name}.";
+            var name = CallWords.Name(kind);
+            yield return outcome.Doubts.TryGetValue(kind, out var doubt)
+                ? $"whether {name} does harm. {doubt}"
+                : $"whether {name} does harm, because no run was sure. Try --faults {name}.";
         }
         foreach (var kind in choice.Named.Where(kind => outcome.Hazards[kind] == HazardResult.CannotHappen))
         {

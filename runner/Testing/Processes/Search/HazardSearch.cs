@@ -12,8 +12,9 @@ namespace Testbed.Testing.Processes.Search;
 /// <summary>Tries the hazards that have runs of their own.</summary>
 /// <remarks>
 /// A hazard that --faults names is a fault like any other, so its run can fail the test. Each other hazard
-/// gets a run once the service has passed the faults. Its harm is a risk if it happens twice. Nothing that
-/// goes wrong in those runs changes the test's exit code.
+/// gets a run once the service has passed the faults. If each cluster has it, as the crash of a broker, its
+/// run can fail the test too. Harm from the rest is a risk if it happens twice, and nothing that goes wrong
+/// in those runs changes the test's exit code.
 /// </remarks>
 internal sealed class HazardSearch
 {
@@ -23,6 +24,7 @@ internal sealed class HazardSearch
     private readonly HazardPlanner _planner;
     private readonly HazardChoice _choice;
     private readonly Queue<RunCase> _failing;
+    private Queue<RunCase>? _ofEachCluster;
     private RunResult? _withoutLast;    // the baseline of a run that aborts its last input
 
     /// <param name="starter">Starts the runs.</param>
@@ -44,28 +46,21 @@ internal sealed class HazardSearch
         }
     }
 
-    /// <summary>The number of runs that <see cref="NextFailure"/> has added to the outcome.</summary>
+    /// <summary>The number of runs with hazards that the outcome lists.</summary>
     public int RunCount { get; private set; }
 
     /// <summary>Runs the hazards that --faults names, until one fails. The next call goes on.</summary>
-    public async Task<TestFailure?> NextFailure(int width)
+    public Task<TestFailure?> NextFailure(int width) => NextFailure(_failing, width);
+
+    /// <summary>The same for the other hazards that each cluster has.</summary>
+    /// <param name="isShort">Whether only those get a run that the service's requests point to.</param>
+    /// <param name="width">The number of runs that may be alive.</param>
+    public Task<TestFailure?> NextFailureOfEachCluster(bool isShort, int width)
     {
-        while (_failing.Count > 0)
-        {
-            var cases = _failing.Take(width).ToList();
-            var runs = await RunAll(cases, new RunPool(_starter, width), RunPurpose.Search);
-            foreach (var run in runs)
-            {
-                _failing.Dequeue();
-                RunCount++;
-                _outcome.Add(run, _starter.Profile, _starter.Options);
-                if (run.Finding is not null)
-                {
-                    return new(run, BaselineOf(run.Case), _starter.Profile, _outcome.Runs.Count);
-                }
-            }
-        }
-        return null;
+        var suspected = _starter.Profile.Behavior.Habits.Select(static habit => habit.Hazard);
+        var kinds = _choice.Others.Where(IsInEachCluster).Where(kind => !isShort || suspected.Contains(kind));
+        _ofEachCluster ??= new(_planner.RunsOf(kinds));
+        return NextFailure(_ofEachCluster, width);
     }
 
     /// <summary>Tries the other hazards, and adds their risks to the outcome.</summary>
@@ -73,7 +68,7 @@ internal sealed class HazardSearch
     /// <param name="width">The number of runs that may be alive.</param>
     public async Task FindRisks(int runsMax, int width)
     {
-        var kinds = HazardChoice.Possible.Except(_choice.Failing).Except(_choice.RuledOut).Where(IsTelling);
+        var kinds = _choice.Others.Where(kind => !IsInEachCluster(kind) && IsTelling(kind));
         var pool = new RunPool(_starter, width) { IsForRisks = true };
         try
         {
@@ -89,9 +84,35 @@ internal sealed class HazardSearch
         }
     }
 
+    private static bool IsInEachCluster(HazardKind kind) => HazardCatalogue.Of(kind).IsInEachCluster;
+
+    private async Task<TestFailure?> NextFailure(Queue<RunCase> due, int width)
+    {
+        while (due.Count > 0)
+        {
+            var runs = await RunAll([.. due.Take(width)], new RunPool(_starter, width), RunPurpose.Search);
+            foreach (var run in runs)
+            {
+                due.Dequeue();
+
+                // The summary counts a survived hazard apart from the faults, unless --faults names it.
+                if (due == _failing || run.Verdict.Kind != VerdictKind.Passed)
+                {
+                    RunCount++;
+                    _outcome.Add(run, _starter.Profile, _starter.Options);
+                }
+                if (run.Finding is not null)
+                {
+                    return new(run, BaselineOf(run.Case), _starter.Profile, _outcome.Runs.Count);
+                }
+            }
+        }
+        return null;
+    }
+
     /// <summary>A run that restarts the service would only show an accepted failure of kills again.</summary>
     private bool IsTelling(HazardKind kind) =>
-        kind is not (HazardKind.NewPartition or HazardKind.RecreatedTopic)
+        kind is not (HazardKind.NewPartition or HazardKind.RecreatedTopic or HazardKind.GracefulStop)
         || !_starter.Options.Accepted.Any(static known => known.Fault is "kill" or "deploy");
 
     private RunResult BaselineOf(RunCase one) => one.Inputs is null ? _usual : _withoutLast!;

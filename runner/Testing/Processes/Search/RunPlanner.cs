@@ -12,7 +12,8 @@ namespace Testbed.Testing.Processes.Search;
 /// <summary>
 /// Chooses the fault of each run. It prefers calls with a rare trait, and faults that it has tried least.
 /// Of three runs, the second takes a kind of fault that it has not tried, and the third hits the service's
-/// handling of an earlier fault, as long as there are such choices.
+/// handling of an earlier fault, as long as there are such choices. A fault that the service's requests point
+/// to comes before all others.
 /// </summary>
 internal sealed class RunPlanner(TestOptions options, CallCensus census, Prng random)
 {
@@ -55,7 +56,8 @@ internal sealed class RunPlanner(TestOptions options, CallCensus census, Prng ra
         {
             _tried.Clear();
         }
-        var chosen = ranked.OrderByDescending(UrgencyOf).First(it => !IsTried(it));
+        var chosen = ranked.OrderByDescending(IsSuspected).ThenByDescending(UrgencyOf)
+            .First(it => !IsTried(it));
         OnChosen(chosen);
         return chosen.Case;
     }
@@ -69,6 +71,9 @@ internal sealed class RunPlanner(TestOptions options, CallCensus census, Prng ra
         { Effect: CallEffect.Fail } => $"fail {it.Fault.How} {it.Seen.Item.Subject}",
         _ => $"{it.Fault.Effect}",
     };
+
+    private static bool IsSuspected(Choice it) =>
+        it.Seen.Way.Faults is [] && it.Seen.Choices.IsSuspected(it.Seen.Call, it.Fault);
 
     private bool IsTried(Choice it) => _tried.Contains($"{it.Case}");
 

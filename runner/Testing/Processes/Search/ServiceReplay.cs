@@ -1,3 +1,4 @@
+using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Operations;
 using Testbed.Testing.Processes.Setup;
@@ -13,10 +14,8 @@ internal static class ServiceReplay
     /// <exception cref="CommandException">The fault's call no longer happens.</exception>
     public static async Task Run(RunStarter starter, TestOutcome outcome, RunCase one, int runCount)
     {
-        // A run that has failed without faults differed from one with the other pace.
         var calibration = new Calibration(starter, outcome);
-        var baselines =
-            await calibration.Run(one.FaultNames is [] ? one with { IsTrickle = !one.IsTrickle } : one, one);
+        var baselines = await calibration.Run(one.FaultNames is [] ? WithOtherPace(one) : one, one);
         var failure = baselines.Failure;
         var failedCount = 0;
         Note();
@@ -56,4 +55,13 @@ internal static class ServiceReplay
             outcome.Failure = failure;
         }
     }
+
+    /// <summary>
+    /// A run that has failed without faults differed from one with another pace. A few inputs could still
+    /// share a batch in a trickle, so the service rests before each.
+    /// </summary>
+    private static RunCase WithOtherPace(RunCase one) =>
+        one is { IsTrickle: false, Inputs: var (first, last) } && last - first <= SilentInputs.RestsMax
+            ? one with { IsTrickle = true, RestsBefore = [.. Enumerable.Range(first + 1, last - first)] }
+            : one with { IsTrickle = !one.IsTrickle };
 }

@@ -67,6 +67,10 @@ internal sealed class ServiceSearch : ISearchSteps<TestFailure>
     {
         var paced = new RunCase(IsTrickle: starter.Options.InputCount > 0);
         var baselines = await new Calibration(starter, outcome).Run(new RunCase(IsTrickle: false), paced);
+        if (baselines.Failure is null)
+        {
+            new BaselineChecks(starter.Options, starter.Profile, outcome).RequireOrder(baselines.Baseline);
+        }
         if (starter.Overlap is not null
             && SharedResources.Of(starter.Profile.Behavior.Footprint) is { } shared)
         {
@@ -126,13 +130,17 @@ internal sealed class ServiceSearch : ISearchSteps<TestFailure>
         {
             return failure;
         }
-        if (_starter.Options.Hazards.SeeksRisks && !_hasSoughtRisks && _outcome.Failure is null)
+
+        // A short search stays short, and the usual one tries all hazards.
+        var isShort = _budget.Runs < RunsBeforeRisks;
+        if (await _hazards.NextFailureOfEachCluster(isShort, Width) is { } ofEachCluster)
+        {
+            return ofEachCluster;
+        }
+        if (!_hasSoughtRisks && _outcome.Failure is null)
         {
             _hasSoughtRisks = true;
-
-            // A short search stays short, and the usual one tries all hazards.
-            var runsMax = _budget.Runs < RunsBeforeRisks ? _budget.Runs / 2 : int.MaxValue;
-            await _hazards.FindRisks(runsMax, Width);
+            await _hazards.FindRisks(isShort ? _budget.Runs / 2 : int.MaxValue, Width);
         }
         return await RunUntil(_budget.Runs);
     }

@@ -50,6 +50,9 @@ internal sealed class TestOutcome(Action<string> tell)
     /// <summary>The hazards that have had a run, whether or not they happened in it.</summary>
     public ConcurrentBag<HazardKind> Attempted { get; } = [];
 
+    /// <summary>Why the pass of a hazard's run does not show that the service survives it.</summary>
+    public ConcurrentDictionary<HazardKind, string> Doubts { get; } = new();
+
     public List<ServiceRisk> Risks { get; } = [];
 
     public TestFailure? Failure { get; set; }
@@ -98,11 +101,6 @@ internal sealed class TestOutcome(Action<string> tell)
         {
             Warn("The runs with dead letters are not judged by --check. Use --dump to judge them too.");
         }
-        if (run.HasHalted)
-        {
-            Warn($"After a write had failed permanently, {options.Name} stopped working but did not exit, so "
-                + "the test restarted it. In production, a health check must do that.");
-        }
     }
 
     /// <summary>A service that never has two writes in flight cannot meet a refusal among them.</summary>
@@ -111,9 +109,13 @@ internal sealed class TestOutcome(Action<string> tell)
         foreach (var hazard in run.Case.Hazards)
         {
             Attempted.Add(hazard.Kind);
+            if (run.Doubt is { } doubt)
+            {
+                Doubts[hazard.Kind] = doubt;
+            }
             Hazards[hazard.Kind] = (run.FaultNames.Contains(hazard.Name), run.Verdict.Kind) switch
             {
-                (true, VerdictKind.Passed) => HazardResult.Survived,
+                (true, VerdictKind.Passed) when run.Doubt is null => HazardResult.Survived,
                 (true, VerdictKind.Accepted) => HazardResult.Accepted,
                 (true, _) => HazardResult.Unsure,
                 _ when hazard.Kind == HazardKind.RefusedInFlight => HazardResult.CannotHappen,

@@ -20,13 +20,16 @@ internal sealed record HazardChoice
     /// <summary>Whether --faults has the word "hazards".</summary>
     public bool FailsOnAll { get; init; }
 
-    /// <summary>Whether the search also tries the other hazards, and reports their harm as a risk.</summary>
+    /// <summary>Whether the search also tries the hazards that --faults does not name.</summary>
     public bool SeeksRisks { get; init; }
 
     public IReadOnlyList<HazardKind> RuledOut { get; init; } = [];
 
-    /// <summary>The hazards whose harm is a failure.</summary>
+    /// <summary>The hazards whose harm is a failure, because --faults says so.</summary>
     public IEnumerable<HazardKind> Failing => FailsOnAll ? Possible.Except(RuledOut) : Named;
+
+    /// <summary>The other hazards that a default search tries.</summary>
+    public IEnumerable<HazardKind> Others => SeeksRisks ? Possible.Except(Failing).Except(RuledOut) : [];
 
     /// <summary>The named hazards that take turns with the faults, each time at another input.</summary>
     public IReadOnlyList<HazardKind> Recurring =>

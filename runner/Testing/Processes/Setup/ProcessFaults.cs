@@ -9,6 +9,9 @@ namespace Testbed.Testing.Processes.Setup;
 /// <summary>The aimed faults that can hit real processes.</summary>
 internal static class ProcessFaults
 {
+    /// <summary>The time from the SIGTERM of a deployment to its SIGKILL.</summary>
+    public const long GraceMs = 10_000;
+
     public static IReadOnlyList<CallEffect> All { get; } =
     [
         CallEffect.Kill, CallEffect.Hang, CallEffect.Deploy, CallEffect.Freeze, CallEffect.Rebalance,

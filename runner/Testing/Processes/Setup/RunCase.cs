@@ -35,6 +35,12 @@ internal sealed record RunCase(bool IsTrickle)
     /// </summary>
     public int PartitionOrder { get; init; }
 
+    /// <summary>
+    /// The numbers of inputs that wait until the service has done all earlier ones. Only a run without
+    /// faults has some.
+    /// </summary>
+    public IReadOnlyList<int> RestsBefore { get; init; } = [];
+
     /// <summary>A line of --post that is sent late. Only a run without faults has one.</summary>
     public LatePost? LatePost { get; init; }
 

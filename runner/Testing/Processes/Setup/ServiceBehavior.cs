@@ -23,6 +23,9 @@ internal sealed record ServiceBehavior
     /// <summary>The numbers of the programs that wait for records.</summary>
     public IReadOnlyList<int> ReadingPrograms { get; init; } = [];
 
+    /// <summary>The numbers of the programs of which one instance reads while another waits.</summary>
+    public IReadOnlyList<int> StandbyPrograms { get; init; } = [];
+
     /// <summary>The numbers of the programs that exit when they have done their work.</summary>
     public IReadOnlyList<int> FinishingPrograms { get; init; } = [];
 
@@ -42,6 +45,9 @@ internal sealed record ServiceBehavior
     public IReadOnlyList<RequestHabit> Habits { get; init; } = [];
 
     public bool UsesTransactions { get; init; }
+
+    /// <summary>Whether it writes or commits while an earlier write to a server is still open.</summary>
+    public bool OverlapsCalls { get; init; }
 
     /// <summary>Whether its last result follows its last commit, as with an outbox.</summary>
     public bool WorksAfterCommit { get; init; }

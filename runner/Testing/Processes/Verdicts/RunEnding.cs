@@ -32,13 +32,9 @@ internal sealed class RunEnding(VerdictSettings settings, ServiceBehavior behavi
     private const long QuietMaxMs = 1_500;
     private const long PatienceMinMs = 3_000;
     private const long CommitSlackMs = 1_500;
-    private const long HaltMinMs = 8_000;
     private const long LockMs = 60_000;    // the usual time of a lease, or of an open circuit breaker
     private const long LookAgainMs = 700;
     private const long RestMs = 60;
-
-    /// <summary>The time without progress after which a process that may have halted starts again.</summary>
-    public long HaltMs => Math.Min(Math.Max(HaltMinMs, PatienceMs + CommitMs), StuckMs(default) * 3 / 4);
 
     /// <summary>The quiet time after which a service without a timer writes nothing more.</summary>
     public long PatienceMs => Math.Max(PatienceMinMs, 3 * behavior.PauseMs);
@@ -64,18 +60,10 @@ internal sealed class RunEnding(VerdictSettings settings, ServiceBehavior behavi
 
     public bool IsOverdue(RunState state) => state.StalledMs > StuckMs(state);
 
-    /// <summary>Returns wait, restart or judge. After a judgement, ask <see cref="AfterJudging"/>.</summary>
+    /// <summary>Returns wait or judge. After a judgement, ask <see cref="AfterJudging"/>.</summary>
     public RunStep Next(RunState state)
     {
-        if (state.IsInFault)
-        {
-            return RunStep.Wait;
-        }
-        if (HasHalted(state))
-        {
-            return RunStep.Restart;
-        }
-        if (state.IsFeeding)
+        if (state.IsInFault || state.IsFeeding)
         {
             return RunStep.Wait;
         }
@@ -236,14 +224,5 @@ internal sealed class RunEnding(VerdictSettings settings, ServiceBehavior behavi
         }
         var isShort = purpose == RunPurpose.Repetition && !state.MayHideWork;
         return isShort ? Math.Max(QuietMinMs, 3 * behavior.PauseMs) : PatienceMs;
-    }
-
-    /// <summary>To stop is a correct answer to a write that has failed for good.</summary>
-    private bool HasHalted(RunState state)
-    {
-        var mayHaveWork = !state.IsCommitted || state.HasOwnWork || behavior.WorksAfterCommit;
-        return state.MayHalt
-            && state.StalledMs >= HaltMs
-            && (state.IsFeeding || !state.IsAtEnd || (mayHaveWork && state.Judgement != Judgement.Right));
     }
 }

@@ -53,9 +53,6 @@ internal readonly record struct RunState
     /// <summary>A server has refused several calls in a row, which may open a circuit breaker.</summary>
     public bool HasMetRefusals { get; init; }
 
-    /// <summary>A running process has met a write that failed for good, and may have stopped.</summary>
-    public bool MayHalt { get; init; }
-
     /// <summary>The time since the service last read, wrote, committed, started or rebalanced.</summary>
     public long IdleMs { get; init; }
 
@@ -102,9 +99,6 @@ internal enum RunStep
 {
     Wait,
     Judge,
-
-    /// <summary>Start the process again that has stopped its work, as an operator would.</summary>
-    Restart,
     Pass,
     Fail,
     Stuck,

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Testing.Common;
 using Testbed.Testing.Processes.Comparisons;
 using Testbed.Testing.Processes.Setup;
 
@@ -102,6 +103,7 @@ internal sealed record ServiceProfile
                    select (baseline.Record.Skipped, baseline.Output),
             ],
             HasHazards = one.Hazards.Count > 0,
+            ForbidsRepeats = one.Has(HazardKind.GracefulStop),
             IsAccepted = finding =>
                 AcceptanceOf(finding, faults ?? []) is not null || !HazardHarm.Shows(one, finding),
         };

@@ -22,6 +22,9 @@ internal sealed class CallReader(ReadProgress progress, Func<string?, Uuid, stri
     /// <summary>A commit is named by this many of its newest records in each partition.</summary>
     private const int CommittedItemsMax = 1_000;
 
+    /// <summary>In ListOffsets, this asks for the end of a partition.</summary>
+    private const long LatestTimestamp = -1;
+
     private readonly ConcurrentDictionary<(int Program, string Target), int> _counts = new();
     private readonly ConcurrentDictionary<string, OpenTransaction> _transactions = new();    // by their id
     private readonly ConcurrentDictionary<string, bool> _written = new();
@@ -52,6 +55,9 @@ internal sealed class CallReader(ReadProgress progress, Func<string?, Uuid, stri
         {
             case FetchRequest fetch:
                 PositionsOf(fetch).ForEach(it => progress.OnFetching(process, it.Partition, it.Offset));
+                return null;
+            case ListOffsetsRequest listed:
+                EndsOf(listed).ForEach(partition => progress.Watchers.OnAsked(process, partition));
                 return null;
             case OffsetFetchRequest asked:
                 foreach (var (name, id) in RequestTopics.Of(asked))
@@ -120,6 +126,14 @@ internal sealed class CallReader(ReadProgress progress, Func<string?, Uuid, stri
 
     private static ErrorCode FirstOf(IEnumerable<ErrorCode> errors) =>
         errors.FirstOrDefault(static it => it != ErrorCode.None);
+
+    private static List<TopicPartition> EndsOf(ListOffsetsRequest request) =>
+    [
+        .. from topic in request.Topics
+           from part in topic.Partitions
+           where part.Timestamp == LatestTimestamp
+           select new TopicPartition(topic.Name, part.PartitionIndex),
+    ];
 
     /// <summary>A client drops the records of aborted transactions, so they are no reads.</summary>
     private static List<ConsumedRecord> RecordsOf(

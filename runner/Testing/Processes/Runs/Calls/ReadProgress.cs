@@ -26,9 +26,13 @@ internal sealed class ReadProgress(RunEvents events, ServiceBehavior behavior)
     private readonly Dictionary<TopicPartition, long> _skips = [];
     private readonly HashSet<string> _committers = [.. behavior.CommittingGroups];
 
-    /// <summary>The topics that the service tries to fetch now.</summary>
-    public List<string> FetchedTopics =>
-        Locked(() => _positions.Keys.Select(static it => it.Partition.Topic).Distinct().ToList());
+    public EndWatchers Watchers { get; } = new(events, behavior);
+
+    /// <summary>The topics in which the service waits for records now.</summary>
+    public List<string> FetchedTopics => Locked(() => _positions.Keys.Concat(Watchers.All)
+        .Select(static it => it.Partition.Topic)
+        .Distinct()
+        .ToList());
 
     /// <summary>The topics that the service reads with a group.</summary>
     public List<string> GroupTopics => Locked(() => _groupTopics.ToList());
@@ -50,6 +54,7 @@ internal sealed class ReadProgress(RunEvents events, ServiceBehavior behavior)
     /// <summary>The partitions with inputs at whose end no process waits for records.</summary>
     public List<TopicPartition> Unread => Locked(() => _ends
         .Where(end => !_positions.Any(it => it.Key.Partition == end.Key && it.Value >= end.Value))
+        .Where(end => !IsWatchedAt(end.Key, end.Value))
         .Select(static it => it.Key)
         .ToList());
 
@@ -66,14 +71,26 @@ internal sealed class ReadProgress(RunEvents events, ServiceBehavior behavior)
         .Select(static it => (it.Key, it.Value))
         .ToList());
 
-    /// <summary>By how much each commit for inputs is above the end of its partition.</summary>
-    public List<(TopicPartition Partition, long Excess)> CommitExcesses => Locked(() => _committed
+    /// <summary>The topics for which the service has committed offsets without ever fetching them.</summary>
+    public List<string> UnreadCommittedTopics => Locked(() => _committed.Keys
+        .Select(static it => it.Partition.Topic)
+        .Except(_fetched.Select(static it => it.Partition.Topic))
+        .ToList());
+
+    /// <summary>The partitions with inputs whose last commit is not their highest one.</summary>
+    public List<TopicPartition> OvertakenCommits => Locked(() => _committed
+        .Where(it => _ends.ContainsKey(it.Key.Partition) && it.Value < _committedMax[it.Key])
+        .Select(static it => it.Key.Partition)
+        .ToList());
+
+    /// <summary>By how much each highest commit for inputs is above the end of its partition.</summary>
+    public List<(TopicPartition Partition, long Excess)> CommitExcesses => Locked(() => _committedMax
         .Where(it => _ends.ContainsKey(it.Key.Partition) && !_writtenEnds.ContainsKey(it.Key.Partition))
         .Select(it => (it.Key.Partition, it.Value - _ends[it.Key.Partition]))
         .ToList());
 
     public bool IsFetching(TestedProcess process) =>
-        Locked(() => _positions.Keys.Any(it => it.Process == process));
+        Locked(() => _positions.Keys.Concat(Watchers.All).Any(it => it.Process == process));
 
     public long CommittedOf(string group, TopicPartition partition) =>
         Locked(() => _committed.GetValueOrDefault((group, partition)));
@@ -169,6 +186,9 @@ internal sealed class ReadProgress(RunEvents events, ServiceBehavior behavior)
             }
         }
     }
+
+    private bool IsWatchedAt(TopicPartition partition, long end) =>
+        IsCommittedAt(partition, end - 1) && Watchers.All.Exists(it => it.Partition == partition);
 
     private void NoteProgress(TopicPartition partition, long from, long to)
     {

@@ -22,6 +22,7 @@ internal sealed class RunEvents
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly ConcurrentQueue<RunEvent> _all = new();
     private readonly ConcurrentQueue<ServiceWork> _work = new();
+    private readonly ConcurrentDictionary<TestedProcess, ObservedCall> _lastServerWrites = new();
     private long _activeAt;
     private long _advancedAt;
     private long _progressedAt;
@@ -31,6 +32,9 @@ internal sealed class RunEvents
     public IEnumerable<RunEvent> All => _all;
 
     public IEnumerable<ServiceWork> Work => _work;
+
+    /// <summary>Whether a process has written or committed while a write to a server was open.</summary>
+    public bool HasOverlappingCalls { get; private set; }
 
     /// <summary>When the service last did something that may lead to further records.</summary>
     public Instant ActiveAt => new(Interlocked.Read(ref _activeAt));
@@ -67,6 +71,16 @@ internal sealed class RunEvents
 
     public void Add(ObservedCall call)
     {
+        var isServerWrite = call.Request is { Changes: true };
+        if ((isServerWrite || call.Kind == ServiceCallKind.Commit)
+            && _lastServerWrites.GetValueOrDefault(call.Process) is { Result: null })
+        {
+            HasOverlappingCalls = true;
+        }
+        if (isServerWrite)
+        {
+            _lastServerWrites[call.Process] = call;
+        }
         if (_all.Count < CallsMax)
         {
             var kind = call.Kind == ServiceCallKind.Consume ? EntryKind.Read : EntryKind.Call;

@@ -92,11 +92,7 @@ internal sealed class FaultActions(
         control.Signal("TERM");
         await context.Until(() => control.Drained.IsCompleted, HoldAtSigtermMs);
         active.Release.TrySetResult(control.Drained.IsCompleted ? LosesRequest : Passes);
-        var hasEnded =
-            await context.Until(() => control.Drained.IsCompleted, active.Fault.ForMs - HoldAtSigtermMs);
-        context.Events.Add(
-            process, EntryKind.End, hasEnded ? $"exited with code {await control.Exited}" : "was killed");
-        await instances.Replace(process);
+        await instances.ReplaceAfterSigterm(process, active.Fault.ForMs - HoldAtSigtermMs);
     }
 
     /// <summary>

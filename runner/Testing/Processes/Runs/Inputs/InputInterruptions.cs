@@ -16,19 +16,28 @@ internal sealed class InputInterruptions(
     private const int OpenMs = 1_500;
     private const int OpenMaxMs = 10_000;    // for a service that is never silent
     private const int RestMs = 300;
+    private const int DiscoveryMs = 5_000;
+    private const int StopTriesMax = 3;
+
+    /// <summary>Whether the service reads without being a member of a group.</summary>
+    private bool AssignsPartitions => context.Behavior.ReadingPrograms.Count > 0
+        && instances.All.TrueForAll(static process => process.AssignmentCount == 0)
+        && context.Behavior.FinishingPrograms is [];
 
     public static bool Handles(HazardKind kind) =>
         kind is HazardKind.NewPartition or HazardKind.RecreatedTopic or HazardKind.OpenTransaction
-            or HazardKind.ExpiredProducer or HazardKind.KafkaOutage;
+            or HazardKind.ExpiredProducer or HazardKind.KafkaOutage or HazardKind.GracefulStop;
 
     /// <summary>Causes the hazard, and stores the later inputs of its topic.</summary>
     public Task Carry(HazardKind kind, List<FedRecord> later) => kind switch
     {
+        HazardKind.NewPartition when AssignsPartitions => AddPartitionBesideService(later),
         HazardKind.NewPartition => ChangeTopic(later, AddPartition),
         HazardKind.RecreatedTopic => ChangeTopic(later, Recreate),
         HazardKind.OpenTransaction => HoldTransaction(later),
         HazardKind.ExpiredProducer => LetProducersExpire(later),
         HazardKind.KafkaOutage => CutOff(later),
+        HazardKind.GracefulStop => Deploy(later),
         _ => throw new UnreachableException($"{kind} does not happen between inputs"),
     };
 
@@ -45,6 +54,30 @@ internal sealed class InputInterruptions(
         }
         context.HasMetFault = true;
         await instances.StopDuring(() => change(later));
+    }
+
+    /// <summary>
+    /// A restart would cure a service that takes the partitions which it sees at its start. But the run
+    /// cannot tell that one from a service that looks for more every five minutes.
+    /// </summary>
+    private async Task AddPartitionBesideService(List<FedRecord> later)
+    {
+        if (!await AwaitRest())
+        {
+            await writer.Write(later);
+            return;
+        }
+        context.HasMetFault = true;
+        await AddPartition(later);
+        var waitMs = Math.Max(DiscoveryMs, context.Options.PauseMs);
+        if (!await context.Until(() => context.Progress.Unread is [], waitMs))
+        {
+            context.Doubt = $"{context.Options.Name} assigns its partitions itself, and had not read the "
+                + $"new one after {CallWords.Time(waitMs)}, until it was restarted. If it looks for "
+                + "partitions at an interval, name that with --pause.";
+            await instances.StopDuring(static () => Task.CompletedTask);
+            context.Events.OnProgress();
+        }
     }
 
     private async Task AddPartition(List<FedRecord> later)
@@ -94,6 +127,32 @@ internal sealed class InputInterruptions(
         await context.Until(() => context.Progress.IsDelivered, context.Options.TimeoutMs);
         await Task.WhenAll(connections.CutOff(), writer.Write(later));
     }
+
+    /// <summary>
+    /// A timer may just have committed all work, which would hide that the service does not commit at its
+    /// stop. The service gets a further input then.
+    /// </summary>
+    private async Task Deploy(List<FedRecord> later)
+    {
+        var fedCount = 0;
+        await AwaitWork();
+        while (context.Progress.IsCommitted && fedCount < Math.Min(StopTriesMax, later.Count) - 1)
+        {
+            await writer.Write([later[fedCount++]]);
+            await AwaitWork();
+        }
+        context.HasMetFault = true;
+        context.Events.Add(HazardKind.GracefulStop, $"{context.Options.Name} got SIGTERM");
+        await instances.Redeploy(context.Behavior.ReadingPrograms);
+        await writer.Write(later[fedCount..]);
+    }
+
+    /// <summary>Waits until the service has done its work so far, but not for its commit.</summary>
+    private Task<bool> AwaitWork() => context.Until(
+        () => context.Progress.Unread is []
+            && context.Events.IdleMs >= RestMs
+            && (context.Progress.IsCommitted || context.Events.Work.Any(static step => step.IsWrite)),
+        (3 * RestMs) + (3 * context.Behavior.PauseMs));
 
     /// <summary>Returns false if the service has not committed its inputs after its usual time.</summary>
     private Task<bool> AwaitRest()

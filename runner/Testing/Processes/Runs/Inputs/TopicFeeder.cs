@@ -20,6 +20,8 @@ internal sealed class TopicFeeder(RunContext context, InputWriter writer, InputI
     private const int StepMs = 20;
     private const int StepMaxMs = 300;    // inputs pile up while the service is down
     private const int NextTopicMs = 300;
+    private const int RestMinMs = 300;
+    private const int RestMaxMs = 3_000;
 
     private readonly InputForms _forms = new(context, writer);
     private readonly List<List<FedRecord>> _inputs = [];
@@ -93,6 +95,7 @@ internal sealed class TopicFeeder(RunContext context, InputWriter writer, InputI
     {
         foreach (var step in records is [] ? [] : StepsOf(records))
         {
+            await (Case.RestsBefore.Contains(step[0].Line.Line.Number) ? AwaitRest() : Task.CompletedTask);
             await _forms.Write(step);
             if (Case.IsTrickle || Case.PartitionOrder != 0)
             {
@@ -100,6 +103,16 @@ internal sealed class TopicFeeder(RunContext context, InputWriter writer, InputI
                 await context.Delay(Case.PartitionOrder == 0 ? StepMs : NextTopicMs);
             }
         }
+    }
+
+    /// <summary>Waits until the service has ended its present batch.</summary>
+    private Task<bool> AwaitRest()
+    {
+        var (behavior, progress) = (context.Behavior, context.Progress);
+        var restMs = behavior.IsKnown ? Math.Clamp(2 * behavior.PauseMs, RestMinMs, RestMaxMs) : RestMaxMs;
+        return context.Until(
+            () => progress.Unread is [] && (progress.IsCommitted || context.Events.IdleMs >= restMs),
+            context.Options.TimeoutMs);
     }
 
     private static FedRecord RecordOf(IRecordFormat format, FedLine fed, int partitionCount)
@@ -115,6 +128,11 @@ internal sealed class TopicFeeder(RunContext context, InputWriter writer, InputI
 
     private IEnumerable<FedRecord[]> StepsOf(List<FedRecord> input)
     {
+        if (Case.RestsBefore.Count > 0)
+        {
+            return input.GroupBy(it => Case.RestsBefore.Count(number => number <= it.Line.Line.Number))
+                .Select(static it => it.ToArray());
+        }
         if (Case.PartitionOrder == 0)
         {
             return input.Chunk(Case.IsTrickle ? (input.Count + StepsMax - 1) / StepsMax : input.Count);

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Common;
 using Testbed.Testing.Processes.Setup;
 using Testbed.Wire.Messages;
 
@@ -27,6 +28,8 @@ internal sealed class BehaviorReader(
             CommittingGroups = context.Progress.CommittingGroups,
             StartRequests = context.Requests.StartForms(),
             ReadingPrograms = ProgramsWith(readiness.Reads),
+            StandbyPrograms = known.IsKnown ? known.StandbyPrograms : ProgramsWith(readiness.StandsBy),
+            OverlapsCalls = known.OverlapsCalls || context.Events.HasOverlappingCalls,
             FinishingPrograms = ProgramsWith(static it => it.IsFinished),
             ListeningPrograms = ProgramsWith(static it => ServiceReadiness.IsListening(it.Seat.Port)),
             RebalancingPrograms = ProgramsWith(CanRebalance),
@@ -70,7 +73,20 @@ internal sealed class BehaviorReader(
     private IEnumerable<RequestHabit> WrongCommits()
     {
         const string Rule = "A commit must name the last offset plus 1.";
-        var excesses = context.Progress.CommitExcesses;
+        var (progress, name) = (context.Progress, context.Options.Name);
+        var excesses = progress.CommitExcesses;
+        if (excesses is [] && progress.UnreadCommittedTopics is [_, ..] unread)
+        {
+            yield return new(
+                $"{name} commits offsets for {CallWords.Some(unread)}, which it does not read, and none for "
+                    + "its inputs. So each restart reads all inputs again.");
+        }
+        if (progress.OvertakenCommits is [var overtaken, ..])
+        {
+            yield return new(
+                $"The last commit for {overtaken} is lower than an earlier one, so a restart repeats "
+                    + "records. Commit from one thread, and only the offset below which all work is done.");
+        }
         if (excesses is [var (low, _), ..] && excesses.TrueForAll(static it => it.Excess == -1))
         {
             yield return new(

@@ -124,6 +124,24 @@ internal sealed class ServiceInstances(
         stopped.ForEach(process => Start(process.Seat));
     }
 
+    /// <summary>Sends SIGTERM to the processes of some programs, and starts their successors.</summary>
+    public Task Redeploy(IReadOnlyList<int> programs) => Task.WhenAll(
+        All.FindAll(it => programs.Contains(it.Seat.Program) && it.TryClaim()).Select(process =>
+        {
+            ControlOf(process).Signal("TERM");
+            return ReplaceAfterSigterm(process, ProcessFaults.GraceMs);
+        }));
+
+    /// <summary>Gives a claimed process this time to exit, and starts its successor.</summary>
+    public async Task ReplaceAfterSigterm(TestedProcess process, long graceMs)
+    {
+        var control = ControlOf(process);
+        var hasEnded = await context.Until(() => control.Drained.IsCompleted, graceMs);
+        context.Events.Add(
+            process, EntryKind.End, hasEnded ? $"exited with code {await control.Exited}" : "was killed");
+        await Replace(process);
+    }
+
     /// <summary>Call when a hazard makes calls fail, so that an exit is a correct answer.</summary>
     /// <param name="mayRetry">Whether the running processes may send a failed write again later.</param>
     public void ExpectErrors(bool mayRetry = true)

@@ -34,6 +34,11 @@ internal sealed class ServiceReadiness(RunContext context, ServiceInstances inst
     public bool Reads(TestedProcess process) =>
         process.AssignmentCount > 0 || context.Progress.IsFetching(process);
 
+    /// <summary>Whether a running process leaves the reading to another instance of its program.</summary>
+    public bool StandsBy(TestedProcess process) => !process.IsGone
+        && !Reads(process)
+        && instances.All.Exists(other => other.Seat.Program == process.Seat.Program && Reads(other));
+
     /// <summary>Returns why the service cannot take inputs, or null once it can.</summary>
     public async Task<string?> Await()
     {
@@ -43,10 +48,11 @@ internal sealed class ServiceReadiness(RunContext context, ServiceInstances inst
             return null;
         }
 
-        // One of several programs may use neither Kafka nor its {port}.
-        return context.Options.Others.Count > 0 && !context.Behavior.IsKnown && ReadsInputs()
-            ? null
-            : NotReady();
+        // One of several programs may use neither Kafka nor its {port}. And only after this wait is it clear
+        // that an instance is a standby, and not slow to start.
+        var mayBeReady =
+            context.Options.Others.Count > 0 || instances.All.TrueForAll(it => IsReady(it) || StandsBy(it));
+        return mayBeReady && !context.Behavior.IsKnown && ReadsInputs() ? null : NotReady();
     }
 
     private static HashSet<int> ListeningPorts() =>
@@ -86,7 +92,7 @@ internal sealed class ServiceReadiness(RunContext context, ServiceInstances inst
     private bool IsReady(TestedProcess process)
     {
         var (options, behavior, seat) = (context.Options, context.Behavior, process.Seat);
-        if (process.IsFinished)
+        if (process.IsFinished || (behavior.StandbyPrograms.Contains(seat.Program) && StandsBy(process)))
         {
             return true;
         }
@@ -127,10 +133,6 @@ internal sealed class ServiceReadiness(RunContext context, ServiceInstances inst
         var hint = others is []
             ? ""
             : $"It has asked for {CallWords.Some(others)}; check --input, or create topics with --topic. ";
-        if (instances.All.Exists(it => it.Seat.Program == late.Seat.Program && Reads(it)))
-        {
-            hint = "Another instance reads. If this one is a standby, test without --instances. ";
-        }
         var topics = CallWords.List(inputs.DefaultIfEmpty("its topics"));
         var time = CallWords.Time(context.Options.TimeoutMs);
         return $"{late.Name} has not begun to read {topics} in {time}. {hint}{Slow}";
