@@ -51,7 +51,7 @@ internal static class PlantedTrackerBugs
 
         // A backup takes a batch that compaction has emptied for the end of its partition, and succeeds
         // without the later records (osodevops/kafka-backup#139).
-        new("backup-ends-at-empty-batch", ["V13"], [
+        new("backup-ends-at-empty-batch", ["V13", "V14"], [
             new(
                 "engine/Maintenance/Backups/PartitionCopy.cs",
                 "if (batch.BaseOffset.Value >= cut.Ends.EndOffset)",
