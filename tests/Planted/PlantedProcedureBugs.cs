@@ -74,7 +74,7 @@ internal static class PlantedProcedureBugs
 
         // A backup takes a node that still starts for down, and leaves it stopped.
         new("backup-takes-a-starting-node-for-down", ["V10"], [
-            new($"{Procedures}/BackupProcedure.cs", "copy == NodeAction.Backup ? StartMs : 0", "0"),
+            new($"{Procedures}/BackupProcedure.cs", "&& nodes.Any(it.Misses)", "&& false"),
         ]) { Replicas = 3 },
 
         // A backup stops nodes without asking whether they would start again.

@@ -329,5 +329,43 @@ internal static class UndoneFixes
                 "Tree.Replace(directory, copy, _world.Now, _node.WallMs);",
                 "Tree.Replace(directory, copy, _world.Now, 0);"),
         ]),
+
+        // A stalled disk keeps its partitions, because another broker is slightly slow.
+        new("stalled-disk-beside-a-slight-delay", ["V11"], [
+            new(
+                "engine/Node/Controller/Brokers/SickBrokers.cs",
+                "isAlone ? Slowness.Slow : Slowness.Slight",
+                "Slowness.Slight"),
+        ]),
+
+        // A write that has timed out without a quorum brings the note of a finished procedure back.
+        new("late-write-revives-a-note", ["V10"], [
+            new("engine/Maintenance/Stops/ClusterClaim.cs", "store.OnEnded(_own.Owner);", ""),
+        ]),
+
+        // A new node gets no replicas, because it is a voter before its broker has registered.
+        new("voter-before-its-broker", ["V10"], [
+            new("engine/Maintenance/Procedures/AddProcedure.cs", "it => !it.IsBroker(node)", "it => false"),
+        ]),
+
+        // A restore of a cluster that is down leaves the note of its interrupted run.
+        new("restore-leaves-its-note", ["V10"], [
+            new("engine/Maintenance/Procedures/BackupProcedure.cs", " or RestoreName or ", " or "),
+        ]),
+
+        // A response is on its way while a detached volume loses the unsynced record.
+        new("response-beside-a-detached-volume", ["S1"], [
+            new("sim/World/Disk/SimDisk.cs", "CacheLossCount++;", ""),
+        ]),
+
+        // A voter's later fetch waits for a probe, so that the leader resigns later.
+        new("later-fetch-awaits-a-probe", ["K16"], [
+            new("sim/Strict/Quorum/QuorumKeepsTime.cs", " || hasAwaitedProbe", ""),
+        ]),
+
+        // A controller asks for the removal that an operator has just made.
+        new("voter-change-asked-twice", ["E1"], [
+            new("sim/Strict/Causes/ErrorCauses.cs", "when IsMade(call)", "when IsMade(call) && false"),
+        ]),
     ];
 }

@@ -14,6 +14,8 @@ namespace Testbed.Maintenance.Backups;
 /// </summary>
 internal sealed class ReplicaRestore(RestoredCluster cluster, int broker)
 {
+    public const string Complete = "this node is restored from that backup already. Start it";
+
     private const long SegmentBytes = 256 * 1024 * 1024;
 
     private readonly List<SavedPartition> _partitions = [.. cluster.PartitionsOf(broker)];
@@ -30,17 +32,19 @@ internal sealed class ReplicaRestore(RestoredCluster cluster, int broker)
     /// </summary>
     public async EngineTask Begin(IReadOnlyList<IDisk> disks)
     {
+        var isBegun = false;
+        foreach (var disk in disks)
+        {
+            isBegun |= await IsBegun(disk);
+        }
         foreach (var disk in disks)
         {
             // A second run for the same cluster writes the same files, so it may find some.
-            var (_, begun) = await AtomicText.Read(disk, NodeFormat.RestoringName);
             var names = (await disk.List("")).Names;
-            if (begun != cluster.Id
-                && names.Any(static it => DirectoryNames.TryParse(it.TrimEnd('/'), out _)))
+            var hasLogs = names.Any(static it => DirectoryNames.TryParse(it.TrimEnd('/'), out _));
+            if (hasLogs && !await IsBegun(disk))
             {
-                throw new MaintenanceException(
-                    StopCause.NodeExists,
-                    $"{disk.Name} has data of another cluster or backup. Empty it first");
+                await RequireUnfinished(disk, isBegun);
             }
             Require(disk, await AtomicText.Write(disk, NodeFormat.RestoringName, cluster.Id));
         }
@@ -72,6 +76,24 @@ internal sealed class ReplicaRestore(RestoredCluster cluster, int broker)
         {
             Require(disk, (await disk.Delete(NodeFormat.RestoringName)).Status);
             Require(disk, (await disk.SyncDirectory("")).Status);
+        }
+    }
+
+    private async EngineTask<bool> IsBegun(IDisk disk) =>
+        (await AtomicText.Read(disk, NodeFormat.RestoringName)).Text == cluster.Id;
+
+    /// <summary>A node cannot have run while another of its directories shows a begun restore.</summary>
+    private async EngineTask RequireUnfinished(IDisk disk, bool isBegunElsewhere)
+    {
+        var (_, meta) = await AtomicText.Read(disk, MetaProperties.FileName);
+        if (MetaProperties.TryParse(meta ?? "", out _)?.ClusterId != cluster.Id)
+        {
+            throw new MaintenanceException(
+                StopCause.NodeExists, $"{disk.Name} has data of another cluster or backup. Empty it first");
+        }
+        if (!isBegunElsewhere)
+        {
+            throw new MaintenanceException(StopCause.NodeExists, Complete);
         }
     }
 

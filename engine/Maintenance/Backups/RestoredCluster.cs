@@ -35,7 +35,7 @@ internal sealed class RestoredCluster
     {
         (Manifest, _image) = (manifest, ImageOf(metadata));
         var text = $"{manifest.ClusterId} {manifest.Id} {string.Join(',', racks)}";
-        Id = new Uuid(StableHash.Of(text) >> 8, StableHash.Of($"restored {text}")).ToString();
+        Id = RestoredIds.Of(text);
         _replicas = Place(racks);
     }
 

@@ -88,7 +88,9 @@ internal sealed class AddProcedure(ProcedureRun run, HealthWaits health, Procedu
             run.Announce($"spread the replicas over all brokers, if node {node} is one");
             return false;
         }
-        var now = await health.Look();
+
+        // A node with both roles can be a voter before its broker has registered.
+        var now = await health.LookAfterStart(it => !it.IsBroker(node), $"node {node} may also be a broker");
         var obstacles = now.Problems.FindAll(it => (it.IsDown || it.NeedsRestart) && it.Node != node);
         if (obstacles is [var first, ..])
         {

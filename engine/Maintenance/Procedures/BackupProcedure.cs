@@ -21,15 +21,14 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
     public const string Unlisted = "the cluster does not answer, so make sure that you have named all nodes";
 
     private const string BackupName = "backup";
+    private const string RestoreName = "restore";
     private const string BegunName = "restore-begun";
     private const long SilenceMs = 3_000;
-    private const long StartMs = 10_000;
-    private const long LookMs = 500;
 
     /// <summary>True if the operator confirms that a silent cluster is down, and not elsewhere.</summary>
     public bool MayBeDown { get; init; }
 
-    private string Name => copy == NodeAction.Backup ? BackupName : "restore";
+    private string Name => copy == NodeAction.Backup ? BackupName : RestoreName;
 
     public async EngineTask Run(IReadOnlyList<int> nodes)
     {
@@ -46,7 +45,9 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
         RequireAll(first, nodes);
         await run.Claimed(Name, nodes[0], async claim =>
         {
-            var now = await LookAfterStarts(nodes);
+            // A backup does not start a node that it takes for down.
+            var now = await health.LookAfterStart(
+                it => copy == NodeAction.Backup && nodes.Any(it.Misses), "a node is down, or still starts");
             RequireAll(now, nodes);
 
             // A broker needs the quorum for a clean shutdown.
@@ -81,21 +82,6 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
                 ? null
                 : throw new MaintenanceException(error.Cause, $"{error.Message.TrimEnd('.')}. {Advice}");
         }
-    }
-
-    /// <summary>A backup does not start a node that it takes for down, so a starting one gets time.</summary>
-    private async EngineTask<HealthCheck> LookAfterStarts(IReadOnlyList<int> nodes)
-    {
-        var shard = run.Queries.Shard;
-        var deadline = shard.Now.PlusMs(copy == NodeAction.Backup ? StartMs : 0);
-        var now = await health.Look();
-        while (nodes.Where(now.Misses).ToList() is [var missed, ..] && shard.Now < deadline)
-        {
-            run.Watcher.OnWaiting($"node {missed} is down, or still starts");
-            await shard.Delay(LookMs);
-            now = await health.Look();
-        }
-        return now;
     }
 
     /// <summary>A node that is down may have been added after the backup, and then has no archive.</summary>
@@ -195,12 +181,12 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
     }
 
     /// <summary>
-    /// The metadata has the claim of an interrupted backup, or that under which a restored one was made.
+    /// The metadata has the claim of an interrupted run, or that under which a restored backup was made.
     /// </summary>
     private async EngineTask ForgetClaims()
     {
         var entries = run.IsPretending ? [] : await run.Ask(run.Claims.Read);
-        foreach (var entry in entries.Where(static it => it.Procedure is BackupName or BegunName))
+        foreach (var entry in entries.Where(static it => it.Procedure is BackupName or RestoreName or BegunName))
         {
             await run.Claims.Remove(entry);
         }

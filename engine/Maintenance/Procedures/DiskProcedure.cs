@@ -13,7 +13,6 @@ internal sealed class DiskProcedure(ProcedureRun run, HealthWaits health, Proced
 {
     public const string Name = "replace-disk";
 
-
     private readonly HarmGate _gate = new(run, health);
     private bool _hasLastCopy;    // at the latest look after the stop
 

@@ -53,6 +53,24 @@ internal sealed class HealthWaits(ProcedureRun run)
     /// </summary>
     public EngineTask<HealthCheck> Look() => run.Ask(LookOnce);
 
+    /// <summary>Gives a node that may still be starting a short time to appear.</summary>
+    /// <param name="lacksNode">Whether a look does not show that node.</param>
+    /// <param name="words">Tells the operator why the procedure waits.</param>
+    public async EngineTask<HealthCheck> LookAfterStart(Func<HealthCheck, bool> lacksNode, string words)
+    {
+        const long StartMs = 10_000;
+        const long LookMs = 500;
+        var deadline = Queries.Shard.Now.PlusMs(StartMs);
+        var now = await Look();
+        while (lacksNode(now) && Queries.Shard.Now < deadline)
+        {
+            run.Watcher.OnWaiting(words);
+            await Queries.Shard.Delay(LookMs);
+            now = await Look();
+        }
+        return now;
+    }
+
     /// <exception cref="MaintenanceException">The brokers or the quorum are unknown.</exception>
     public async EngineTask<HealthCheck> LookOnce() => Without(
         await HealthCheck.Run(Queries),

@@ -15,9 +15,9 @@ internal sealed class ClaimStore(ClusterQueries queries)
 
     public const long PollMs = 500;
 
-
     private readonly ClusterNotes _notes = new(queries);
     private readonly Dictionary<string, (long Beat, Instant Since)> _seen = [];    // by owner
+    private readonly HashSet<string> _ended = [ClaimEntry.Nobody];    // owners
 
     /// <exception cref="MaintenanceException">The cluster does not answer.</exception>
     public async EngineTask<List<ClaimEntry>> Read()
@@ -36,7 +36,13 @@ internal sealed class ClaimStore(ClusterQueries queries)
 
     /// <summary>Whether the owner of a read entry may still have been alive at this time.</summary>
     public bool MayLive(ClaimEntry entry, Instant at) =>
-        entry.Owner != ClaimEntry.Nobody && at.MsSince(_seen[entry.Owner].Since) < LeaseMs;
+        !_ended.Contains(entry.Owner) && at.MsSince(_seen[entry.Owner].Since) < LeaseMs;
+
+    /// <summary>
+    /// Call when an own claim has ended. A write that has timed out while there was no quorum may still bring
+    /// its entry back, and <see cref="ForgetEnded"/> then removes it.
+    /// </summary>
+    public void OnEnded(string owner) => _ended.Add(owner);
 
     /// <summary>Returns the entry of a running procedure, or null. That can take a whole lease.</summary>
     public async EngineTask<ClaimEntry?> FindLiving()

@@ -95,6 +95,7 @@ internal sealed class ClusterClaim(ClusterQueries queries, ClaimStore store, str
         {
             return;
         }
+        store.OnEnded(_own.Owner);
         var isKept = isFinished || _own.Step == ClaimStep.Preparing
             || await store.Write(_own with { Owner = ClaimEntry.Nobody }) == ErrorCode.None;
         if (isKept)

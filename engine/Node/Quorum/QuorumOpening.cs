@@ -120,6 +120,12 @@ internal sealed class QuorumOpening
         {
             return (null, refusal);
         }
+
+        // A controller without the backup must not found such a cluster, so it votes once it has caught up.
+        if (log.End == Offset.Zero && saved is null && founding is [] && RestoredIds.Has(_settings.ClusterId))
+        {
+            saved = ElectionState.Initial with { IsNewcomer = !_settings.IsFormatted, HasLostLog = true };
+        }
         var guard = new SettingsGuard(_shard, _logDir.Disk, _settings);
         var stored = new StoredAddresses(log, snapshot, _settings.NodeId);
         var isAllowed = await guard.Allows(voters.Latest, stored);

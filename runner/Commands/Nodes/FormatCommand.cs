@@ -95,7 +95,13 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
             return Refuse("controller.quorum.bootstrap.servers names only this node: add --standalone to "
                 + "create a cluster, or --no-initial-controllers to join one");
         }
-        if (settings is { QuorumBootstrap.Count: > 0, Voters.Count: 0, ClusterId: null } && lacksVoters)
+        var hasDynamicQuorum = settings is { QuorumBootstrap.Count: > 0, Voters.Count: 0 };
+        if (_restore is not null && settings.IsController && hasDynamicQuorum && lacksVoters && !isJoining)
+        {
+            return Refuse("the restored cluster has no voters yet: give each controller the same "
+                + "--initial-controllers, or one --standalone and the others --no-initial-controllers");
+        }
+        if (hasDynamicQuorum && settings.ClusterId is null && lacksVoters)
         {
             return Refuse("this node joins an existing cluster: set --cluster-id to the id that `testbed "
                 + "quorum describe` shows");
@@ -126,11 +132,18 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
                 + "\"A controller has lost its disk\" in docs/operating/troubleshooting.md");
         }
         var isJoining = tie == ClusterTie.Member || (tie == ClusterTie.Late && options.InitialVoters is []);
+        var mayFound = existing.Count == 0 && !isJoining && settings.IsController
+            && (settings.Voters.Count > 0 || options.IsStandalone || options.InitialVoters.Count > 0);
+        if (mayFound && _restore is null && RestoredIds.Has(settings.ClusterId))
+        {
+            return Refuse($"{settings.ClusterId} is the id of a restored cluster, which this node would "
+                + "begin without its topics. Add --from-backup and --brokers, as on the other nodes");
+        }
         options = isJoining
             ? options with { MayHaveLostRecords = true, IsStandalone = false, InitialVoters = [] }
             : options;
         var isResumed = _restore is not null && NodeRestore.IsUnfinished(settings);
-        var mayRestore = isResumed || (existing.Count == 0 && !isJoining);
+        var mayRestore = isResumed || (existing.Count == 0 && tie != ClusterTie.Member);
         if (await Write(settings, options, mayRestore) is { } problem)
         {
             return Refuse(problem);
@@ -143,9 +156,7 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
         return ExitCode.Ok;
     }
 
-    /// <summary>
-    /// A node of a cluster that exists already copies its replicas from that, not from a backup.
-    /// </summary>
+    /// <summary>A former member of the cluster copies its replicas from that, not from a backup.</summary>
     private Task<string?> Write(NodeSettings settings, NodeFormatOptions options, bool mayRestore)
     {
         if (_restore?.ForeignDirectory(settings) is { } foreign)

@@ -17,6 +17,7 @@ internal sealed class StoredLog(SimNode node, string name, bool isSynced)
     private Offset _truncatingTo;
 
     // Until _lostUntil, responses in flight may still refer to lost records below this offset.
+    private (Offset End, Instant Until, int CacheLossCount) _killed;    // its volume may be detached next
     private Offset _lostEnd;
     private Instant _lostUntil;
 
@@ -25,7 +26,8 @@ internal sealed class StoredLog(SimNode node, string name, bool isSynced)
     public Offset End => _walk.End;
 
     public bool Reaches(Offset offset, Instant now) =>
-        offset < _truncatingTo || (offset < _lostEnd && now < _lostUntil) || _walk.Reaches(offset);
+        offset < _truncatingTo || (offset < _lostEnd && now < _lostUntil) || _walk.Reaches(offset)
+        || (offset < _killed.End && now < _killed.Until && CacheLossCount > _killed.CacheLossCount);
 
     /// <summary>
     /// A target inside a batch removes records below it too. The replica serves no reads until that is done.
@@ -59,7 +61,13 @@ internal sealed class StoredLog(SimNode node, string name, bool isSynced)
         {
             Lose(now);
         }
+        else if (!isSynced)
+        {
+            _killed = (_writtenEnd, now.PlusMs(ResponseMsMax), CacheLossCount);
+        }
     }
+
+    private int CacheLossCount => StoredLogLocation.Find(node, name)?.Disk.CacheLossCount ?? 0;
 
     private void Lose(Instant now)
     {

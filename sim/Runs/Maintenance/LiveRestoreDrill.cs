@@ -111,7 +111,9 @@ internal sealed class LiveRestoreDrill : IOracle
         }
         _drill.Until(() => result is not null);
         _drill.End(node, CrashKind.PowerCut);
-        return result == "" ? null : $"fails on node {node}: {result ?? "it does not end"}";
+        return result is "" or ReplicaRestore.Complete
+            ? null
+            : $"fails on node {node}: {result ?? "it does not end"}";
     }
 
     private async EngineTask<string?> Format(IShard shard, NodeSettings settings)

@@ -56,6 +56,9 @@ internal sealed class MaintainerProgram(MaintenanceStage stage, Cluster cluster,
     /// <summary>Whether a procedure has said that it cannot tell whether a node is left out.</summary>
     public bool WasWarned { get; private set; }
 
+    /// <inheritdoc cref="OperatorScene.WasVoter"/>
+    public bool WasVoter => _scene!.WasVoter;
+
     private World World => stage.World;
 
     public async EngineTask Run(ClientContext client)

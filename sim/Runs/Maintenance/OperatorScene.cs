@@ -30,6 +30,9 @@ internal sealed class OperatorScene(
 
     private bool _hasKilledTarget;
 
+    /// <summary>Whether the task's node was a voter when the task began.</summary>
+    public bool WasVoter { get; } = stage.Stops.Voters().Contains(task.Nodes[0]);
+
     private int Node => task.Nodes[0];
 
     private World World => cluster.World;
@@ -38,10 +41,10 @@ internal sealed class OperatorScene(
     {
         switch (task.Danger)
         {
-            case Danger.NodeDead when stage.HasJoined(Node):
+            case Danger.NodeDead when shell.DeadNode is null && stage.HasJoined(Node):
                 shell.LetDie(Node);
                 break;
-            case Danger.MoveStuck when stage.CanSpare(Node):
+            case Danger.MoveStuck when shell.DeadNode is null && stage.CanSpare(Node):
                 await MoveToDead(queries);
                 break;
             case Danger.NodeBroken:
@@ -150,7 +153,7 @@ internal sealed class OperatorScene(
     {
         var note = new ClaimEntry(ClaimEntry.Nobody, DiskProcedure.Name, Node, ClaimStep.Starting)
         {
-            Detail = stage.ListenerOf(Node)?.ToString(),
+            Detail = WasVoter ? stage.ListenerOf(Node)?.ToString() : null,
             Beat = 1,
         };
         if (await new ClaimStore(queries).Write(note) != ErrorCode.None)

@@ -14,6 +14,7 @@ internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan)
 
     private readonly SortedSet<int> _started = [];    // in the present task
     private readonly HashSet<(NodeAction Action, int Node)> _done = [];    // in the present task
+    private readonly Dictionary<int, Instant> _stoppedAt = [];
     private (IShard Shard, MaintenanceTask Task, Instant At) _attempt;
     private (int Node, Instant At, StopVerdict? Verdict) _check;
 
@@ -32,6 +33,8 @@ internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan)
     public int CommandCount { get; private set; }
 
     private World World => stage.World;
+
+    public Instant StoppedAt(int node) => _stoppedAt.GetValueOrDefault(node);
 
     public bool HasStarted(int node) => _started.Contains(node);
 
@@ -116,6 +119,7 @@ internal sealed class OperatorShell(MaintenanceStage stage, MaintainerPlan plan)
         if (action == NodeAction.Stop)
         {
             JudgeStop(node);
+            _stoppedAt[node] = World.Now;
             Stopped.Add(node);
         }
         else if (action == NodeAction.Upgrade && _attempt.Task.Procedure == MaintenanceKind.Downgrade)

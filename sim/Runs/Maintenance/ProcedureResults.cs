@@ -42,7 +42,8 @@ internal sealed class ProcedureResults(MaintenanceStage stage, Cluster cluster, 
             MaintenanceKind.Drain => OfDrain(node) ?? OfThrottles(),
             MaintenanceKind.Add => OfAddition(node) ?? OfThrottles() ?? OfVote(node),
             MaintenanceKind.ReplaceDisk =>
-                OfCommand(task, NodeAction.ReplaceDisk) ?? OfVote(node) ?? OfReturn(task),
+                OfCommand(task, NodeAction.ReplaceDisk) ?? (owner.WasVoter ? OfVote(node) : null)
+                    ?? OfReturn(task),
             MaintenanceKind.Restart or MaintenanceKind.Downgrade =>
                 OfCommand(task, NodeAction.Upgrade) ?? OfReturn(task),
             MaintenanceKind.Backup or MaintenanceKind.Restore => OfCopies(task),
@@ -101,7 +102,8 @@ internal sealed class ProcedureResults(MaintenanceStage stage, Cluster cluster, 
         .Select(static node => $"it has left node {node} out").FirstOrDefault();
 
     private string? OfReturn(MaintenanceTask task) =>
-        task.Nodes.Select(stage.Stops.LagOf).OfType<string>().FirstOrDefault()
+        task.Nodes.Select(node => stage.Stops.LagOf(node, owner.Shell.StoppedAt(node)))
+            .FirstOrDefault(static lag => lag is not null)
         ?? (IsAlone && Partitions.Any(LacksPreferredLeader) ? "a preferred leader does not lead" : null);
 
     private bool LacksPreferredLeader(PartitionImage partition) =>

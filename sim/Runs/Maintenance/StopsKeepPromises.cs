@@ -80,7 +80,9 @@ internal sealed class StopsKeepPromises(Cluster cluster, OperatedMachines machin
     }
 
     /// <summary>Names a replica of the node that has not been in sync since its stop.</summary>
-    public string? LagOf(int node)
+    /// <param name="node">The node.</param>
+    /// <param name="stoppedAt">When the asking operator has stopped it. A later stop is another's.</param>
+    public string? LagOf(int node, Instant stoppedAt)
     {
         Look();
         var lagging =
@@ -90,7 +92,9 @@ internal sealed class StopsKeepPromises(Cluster cluster, OperatedMachines machin
                 && cluster.Plan.Faults.Count == 0 && !it.Partition.AddingReplicas.Contains(node)
                 && _inSyncAt.GetValueOrDefault(node)?.ContainsKey(name) == false
             select $"its replica of {name} is not in sync";
-        return machines.IsStopped(node) ? null : lagging.FirstOrDefault();
+        return machines.IsStopped(node) || _stoppedAt.GetValueOrDefault(node) > stoppedAt
+            ? null
+            : lagging.FirstOrDefault();
     }
 
     /// <summary>Call before a procedure stops a node that it will start again.</summary>
@@ -147,7 +151,8 @@ internal sealed class StopsKeepPromises(Cluster cluster, OperatedMachines machin
             from topic in cluster.NewestMetadata.Topics
             from partition in topic.Partitions
             let name = new TopicPartition(topic.Name, partition.Index)
-            where partition.Isr.Contains(node) && !givenUp.Contains(name) && _createdAt[topic.Id] < checkedAt
+            where partition.Isr.Contains(node) && partition.Leader != NodeId.None
+                && !givenUp.Contains(name) && _createdAt[topic.Id] < checkedAt
             let left = _inSyncAt.Count(it => it.Key != node && it.Value.GetValueOrDefault(name) >= checkedAt)
             let minIsr = _minIsrAt.Where(it => it.Key.Topic == topic.Name && it.Value >= checkedAt)
                 .Min(static it => it.Key.MinIsr)

@@ -67,6 +67,9 @@ internal static class ErrorCauses
         // A controller that joins by itself asks each second, and must first catch up with the leader.
         ErrorCode.RequestTimedOut when call.Api == ApiKey.AddRaftVoter && SenderLags(call) =>
             ErrorCause.Protocol,
+        // An operator may have asked for the same change just before such a controller.
+        ErrorCode.RequestTimedOut or ErrorCode.VoterNotFound or ErrorCode.DuplicateVoter when IsMade(call) =>
+            ErrorCause.Protocol,
 
         // Snapshots may follow each other so closely that a fetch loses its records or its snapshot.
         ErrorCode.SnapshotNotFound or ErrorCode.KafkaStorageError => Unrest,
@@ -79,6 +82,10 @@ internal static class ErrorCauses
     /// <summary>Whether the sender has not yet fetched from the end of the leader's log.</summary>
     private static bool SenderLags(ServedCall call) => call.Server.Running?.Quorum is { } quorum
         && !quorum.Progress.Any(it => it.Replica.Node == call.Sender && it.FlushedEnd == quorum.LogEnd);
+
+    /// <summary>Whether the leader's log already has the change for which a controller asks.</summary>
+    private static bool IsMade(ServedCall call) => call.Server.Running?.Quorum?.Voters is { } voters
+        && call.Api == (voters.Find(call.Sender) is null ? ApiKey.RemoveRaftVoter : ApiKey.AddRaftVoter);
 
     private static ErrorCause OfBrokers(ErrorCode error) => error switch
     {

@@ -127,12 +127,17 @@ internal sealed class QuorumKeepsTime(Cluster cluster, Disturbances disturbances
         }
     }
 
-    /// <summary>The first fetch of a process may wait for a probe, and then counts late.</summary>
+    /// <summary>
+    /// The first fetch of a process may wait for a probe, and then counts late. So may a later one, if the
+    /// leader has applied an older registration since. Only that wait is as long as the probe's timeout.
+    /// </summary>
     private void OnFetchServed(ServedCall call)
     {
         var (key, process) = ((call.Node, call.Sender), call.Exchange.Head.ClientId);
+        var probeMs = call.Server.Setting("controller.quorum.request.timeout.ms", 2_000) / 2;
+        var hasAwaitedProbe = cluster.World.Now.MsSince(call.BeganAt) >= probeMs;
         if (!_ofObservers.Remove(call.Exchange) && call.Errors.Count == 0
-            && _admitted.GetValueOrDefault(key) != process)
+            && (_admitted.GetValueOrDefault(key) != process || hasAwaitedProbe))
         {
             _admitted[key] = process;
             _fetchedAt[key] = cluster.World.Now;

@@ -183,13 +183,16 @@ public sealed class SimDisk
         Mount();
     }
 
+    /// <summary>How often the volume has lost its page cache without a power cut.</summary>
+    internal int CacheLossCount { get; private set; }
+
     /// <summary>
     /// Detaches and reattaches the volume without a reboot, losing its page cache. The node must be down.
     /// </summary>
     public void Detach()
     {
         Mount();
-        LosePageCache(DetachStream(), CrashDamage.Drawn);
+        LoseCacheAlone();
     }
 
     /// <summary>
@@ -199,7 +202,7 @@ public sealed class SimDisk
     public void PutSnapshotBack()
     {
         Copies++;
-        LosePageCache(DetachStream(), CrashDamage.Drawn);
+        LoseCacheAlone();
     }
 
     /// <summary>
@@ -353,6 +356,12 @@ public sealed class SimDisk
             Mount();
             LosePageCache(chance, damage);
         }
+    }
+
+    private void LoseCacheAlone()
+    {
+        CacheLossCount++;
+        LosePageCache(DetachStream(), CrashDamage.Drawn);
     }
 
     private Prng DetachStream()

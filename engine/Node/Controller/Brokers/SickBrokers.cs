@@ -13,9 +13,9 @@ namespace Testbed.Node.Controller;
 /// </para>
 /// <para>
 /// A demotion helps only if the others are well. So no broker is demoted while half of the others are even
-/// slightly slow, and only one is demoted at a time. A demoted broker goes on copying all records, which
-/// shows whether it is cured. It returns when it has been well for a while, and that time doubles with each
-/// relapse.
+/// slightly slow, unless its own disk stays stalled. Only one is demoted at a time. A demoted broker goes
+/// on copying all records, which shows whether it is cured. It returns when it has been well for a while, and
+/// that time doubles with each relapse.
 /// </para>
 /// <para>
 /// A wrong decision costs no record, because leaderships move only within the ISR. So this state is only in
@@ -32,9 +32,13 @@ internal sealed class SickBrokers(long heartbeatMs, bool judgesSilentLeaders)
     private const long ForgiveMs = 3 * WaitMsMax;
     private const long HeartbeatDelayMs = 1_000;
 
+    /// <summary>If a stall of the storage hits several brokers, all report it within this time.</summary>
+    private const long SharedStallMs = 1_000;
+
     private readonly SortedDictionary<int, (BrokerHeartbeatRequest Report, Instant At)> _reports = [];
     private readonly SortedSet<int> _alarmed = [];    // whose last report calls any broker slow
     private readonly Dictionary<int, Demotion> _earlier = [];
+    private readonly Dictionary<int, Instant> _stalledAt = [];    // the first report of a stalled disk
 
     public Demotion? Current { get; private set; }
 
@@ -46,6 +50,14 @@ internal sealed class SickBrokers(long heartbeatMs, bool judgesSilentLeaders)
     public void OnHeartbeat(BrokerHeartbeatRequest request, MetadataImage image, Instant now)
     {
         _reports[request.BrokerId] = (request, now);
+        if (request.DiskSlowness == (sbyte)Slowness.Stalled)
+        {
+            _stalledAt.TryAdd(request.BrokerId, now);
+        }
+        else
+        {
+            _stalledAt.Remove(request.BrokerId);
+        }
         _alarmed.Remove(request.BrokerId);
         if (SuspectsOf(request).Any())
         {
@@ -83,7 +95,7 @@ internal sealed class SickBrokers(long heartbeatMs, bool judgesSilentLeaders)
         foreach (var id in reports.SelectMany(SuspectsOf).Distinct().Where(active.ContainsKey))
         {
             if (CauseOf(id, active[id].Epoch, reports, Slowness.Slow) is { } cause
-                && AreOthersWell(id, image, reports))
+                && AreOthersWell(id, image, reports, now))
             {
                 Current = new(id, active[id].Epoch, cause, now, NextWaitMs(id, now));
                 return;
@@ -102,12 +114,15 @@ internal sealed class SickBrokers(long heartbeatMs, bool judgesSilentLeaders)
     /// <summary>
     /// The suspect's word does not count, because all peers look slow to a broker that is cut off.
     /// </summary>
-    private bool AreOthersWell(int suspect, MetadataImage image, List<BrokerHeartbeatRequest> reports)
+    private bool AreOthersWell(
+        int suspect, MetadataImage image, List<BrokerHeartbeatRequest> reports, Instant now)
     {
         var witnesses = reports.FindAll(it => it.BrokerId != suspect);
         var others = image.Brokers.Where(it => it.IsActive && it.Id.Value != suspect).ToList();
-        return 2 * others.Count(
-            it => CauseOf(it.Id.Value, it.Epoch, witnesses, Slowness.Slight) is not null) < others.Count;
+        var isAlone = _stalledAt.TryGetValue(suspect, out var since) && now.MsSince(since) >= SharedStallMs;
+        var least = isAlone ? Slowness.Slow : Slowness.Slight;
+        return 2 * others.Count(it => CauseOf(it.Id.Value, it.Epoch, witnesses, least) is not null)
+            < others.Count;
     }
 
     private SicknessCause? CauseOf(
