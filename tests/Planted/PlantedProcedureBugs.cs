@@ -65,6 +65,7 @@ internal static class PlantedProcedureBugs
         // After a failed command, the nodes that the procedure has stopped stay down.
         new("failed-procedure-leaves-nodes-down", ["V10"], [
             new($"{Procedures}/ProcedureRun.cs", "await Commands.StartOwed();", ""),
+            new($"{Procedures}/Procedures.cs", "await _run.Commands.StartOwed();", ""),
         ]) { Replicas = 3 },
 
         // A backup starts a node that it has found down, which may be half restored.

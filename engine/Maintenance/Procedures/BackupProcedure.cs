@@ -186,7 +186,8 @@ internal sealed class BackupProcedure(ProcedureRun run, HealthWaits health, Node
     private async EngineTask ForgetClaims()
     {
         var entries = run.IsPretending ? [] : await run.Ask(run.Claims.Read);
-        foreach (var entry in entries.Where(static it => it.Procedure is BackupName or RestoreName or BegunName))
+        var own = entries.Where(static it => it.Procedure is BackupName or RestoreName or BegunName);
+        foreach (var entry in own)
         {
             await run.Claims.Remove(entry);
         }

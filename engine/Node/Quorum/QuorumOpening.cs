@@ -124,6 +124,11 @@ internal sealed class QuorumOpening
         // A controller without the backup must not found such a cluster, so it votes once it has caught up.
         if (log.End == Offset.Zero && saved is null && founding is [] && RestoredIds.Has(_settings.ClusterId))
         {
+            if (voters.Latest.Voters is [var only] && only.Key.Node == _settings.NodeId)
+            {
+                return (null, $"{_settings.ClusterId} is the id of a restored cluster, but these directories "
+                    + "are new. Fill them with testbed format --from-backup, or remove cluster.id");
+            }
             saved = ElectionState.Initial with { IsNewcomer = !_settings.IsFormatted, HasLostLog = true };
         }
         var guard = new SettingsGuard(_shard, _logDir.Disk, _settings);

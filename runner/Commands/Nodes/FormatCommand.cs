@@ -95,13 +95,13 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
             return Refuse("controller.quorum.bootstrap.servers names only this node: add --standalone to "
                 + "create a cluster, or --no-initial-controllers to join one");
         }
-        var hasDynamicQuorum = settings is { QuorumBootstrap.Count: > 0, Voters.Count: 0 };
-        if (_restore is not null && settings.IsController && hasDynamicQuorum && lacksVoters && !isJoining)
+        var isVoterless = HasDynamicQuorum(settings) && lacksVoters;
+        if (isVoterless && _restore is not null && settings.IsController && !isJoining)
         {
             return Refuse("the restored cluster has no voters yet: give each controller the same "
                 + "--initial-controllers, or one --standalone and the others --no-initial-controllers");
         }
-        if (hasDynamicQuorum && settings.ClusterId is null && lacksVoters)
+        if (isVoterless && settings.ClusterId is null)
         {
             return Refuse("this node joins an existing cluster: set --cluster-id to the id that `testbed "
                 + "quorum describe` shows");
@@ -133,7 +133,7 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
         }
         var isJoining = tie == ClusterTie.Member || (tie == ClusterTie.Late && options.InitialVoters is []);
         var mayFound = existing.Count == 0 && !isJoining && settings.IsController
-            && (settings.Voters.Count > 0 || options.IsStandalone || options.InitialVoters.Count > 0);
+            && (!HasDynamicQuorum(settings) || options.IsStandalone || options.InitialVoters.Count > 0);
         if (mayFound && _restore is null && RestoredIds.Has(settings.ClusterId))
         {
             return Refuse($"{settings.ClusterId} is the id of a restored cluster, which this node would "
@@ -176,6 +176,9 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
         }
         return _restore.Run(settings, options with { IgnoresFormatted = true }, output);
     }
+
+    private static bool HasDynamicQuorum(NodeSettings settings) =>
+        settings is { QuorumBootstrap.Count: > 0, Voters.Count: 0 };
 
     /// <summary>Returns none unless the format makes this node a voter.</summary>
     private static List<NetworkAddress> OtherVoters(NodeSettings settings, NodeFormatOptions options)

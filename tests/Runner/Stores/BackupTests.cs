@@ -86,6 +86,34 @@ public sealed class BackupTests(OwnBroker broker) : IClassFixture<OwnBroker>, ID
     }
 
     [Fact]
+    public async Task A_restore_is_refused_where_it_would_give_a_cluster_without_its_topics()
+    {
+        await Produce("founding", "one\n");
+        await Create();
+        string[] restore = ["format", "--from-backup", Store, "--brokers", "1"];
+        string[] dynamic =
+        [
+            "--override", "controller.quorum.bootstrap.servers=localhost:1,localhost:2",
+            "--override", "listeners=PLAINTEXT://localhost:3,CONTROLLER://localhost:1",
+            "--override", "controller.listener.names=CONTROLLER",
+            "--override", "process.roles=broker,controller",
+        ];
+        var id = (await Invocation.Run([.. restore, .. Node("first")])).Text.Split(' ', ':')[5];
+
+        var without = await Invocation.Run(["format", "--cluster-id", id, .. Node("second")]);
+        var voterless = await Invocation.Run([.. restore, .. Node("third"), .. dynamic]);
+
+        Assert.Contains("is the id of a restored cluster", without.Error);
+        Assert.Contains("--initial-controllers", voterless.Error);
+
+        string[] Node(string name) =>
+        [
+            "--override", $"log.dirs={_folder.PathOf(name)}",
+            "--override", "listeners=PLAINTEXT://127.0.0.1:0",
+        ];
+    }
+
+    [Fact]
     public async Task A_damaged_backup_does_not_hide_the_others()
     {
         var (older, newer) = (await Create(), await Create());
