@@ -254,7 +254,7 @@ internal static class UndoneFixes
         ]),
 
         // A broker that has failed to save its epoch is refused as an older copy of itself.
-        new("unsaved-epoch-looks-older", ["V2", "V3", "V6", "starts"], [
+        new("unsaved-epoch-looks-older", ["V6"], [
             new("engine/Node/Metadata/BrokerMembership.cs", "registeredEpoch < CopiedEnd", "CopiedEnd < 0"),
         ]),
 
@@ -295,6 +295,7 @@ internal static class UndoneFixes
         // A leader must count the first fetch of a new voter at once, because it has served it as observer.
         new("new-voter-counted-before-the-probe", ["K16"], [
             new("sim/Strict/Quorum/QuorumKeepsTime.cs", "_ofObservers.Add(call.Exchange);", ""),
+            new("sim/Strict/Quorum/QuorumKeepsTime.cs", " || hasAwaitedProbe", ""),
         ]),
 
         // A healthy disk is blamed, although the metadata still assigns the moved replica to the dead one.
