@@ -3,7 +3,7 @@ using Testbed.Sim.Formats;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>What endangers a <see cref="MaintenanceTask"/>. "The node" is the task's first one.</summary>
+/// <summary>A danger for a <see cref="MaintenanceTask"/>. "The node" is the task's first one.</summary>
 [JsonConverter(typeof(KebabCase<Danger>))]
 internal enum Danger
 {
