@@ -108,7 +108,7 @@ public sealed class ContainerTests : IDisposable
             import os, kafka
             at = dict(bootstrap_servers=os.environ["KAFKA_BROKERS"])
             consumer = kafka.KafkaConsumer("orders", group_id="g", enable_auto_commit=False, **at)
-            producer = kafka.KafkaProducer(**at)
+            producer = kafka.KafkaProducer(**at, acks='all')
             send = lambda: producer.send("out", message.value).get()
             for message in consumer: {steps}
             """;

@@ -18,7 +18,7 @@ public sealed class TestCommandTests : IDisposable
         from kafka import KafkaConsumer, KafkaProducer
         brokers = os.environ["KAFKA_BROKERS"]
         consumer = KafkaConsumer("orders", bootstrap_servers=brokers, group_id="g", enable_auto_commit=False)
-        producer = KafkaProducer(bootstrap_servers=brokers)
+        producer = KafkaProducer(bootstrap_servers=brokers, acks="all")
         for message in consumer:
             value = message.value
             exec(sys.argv[1])
@@ -88,7 +88,7 @@ public sealed class TestCommandTests : IDisposable
         const string Job = """
             import kafka, os, sys, time
             if not os.path.exists(sys.argv[2]): open(sys.argv[2], 'w'); time.sleep(4)
-            kafka.KafkaProducer(bootstrap_servers=sys.argv[1]).send('out', b'a').get()
+            kafka.KafkaProducer(bootstrap_servers=sys.argv[1], acks='all').send('out', b'a').get()
             """;
         string[] command = [TestedWorker.Python, "-c", Job, "{bootstrap}", Path.Join(_test.Folder, "warm")];
 
