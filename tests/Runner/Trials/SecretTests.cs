@@ -108,6 +108,18 @@ public sealed class SecretTests
             cells.Where(static it => SecretNames.IsSecret(it.Name)).Select(static it => it.Value));
     }
 
+    /// <summary>The hazard large-record pads an input so. A slow pattern throws at its timeout.</summary>
+    [Theory]
+    [InlineData(' ')]
+    [InlineData('A')]
+    [InlineData('"')]
+    public void A_secret_is_found_after_a_megabyte_of_padding(char padding)
+    {
+        var found = SecretForms.In($"name: order{new string(padding, 1_000_000)} password=made-up-71");
+
+        Assert.Equal("made-up-71", Assert.Single(found).Value);
+    }
+
     [Fact]
     public void A_password_that_is_a_word_is_hidden_in_a_log_and_after_its_name()
     {

@@ -221,7 +221,7 @@ internal static partial class SecretForms
         | \bidentified\sby\s'(?<password>(?<secret>[^'\n]+))
         | \b(bearer|basic)\s(?!(?-i:[A-Z]?[a-z]+)\b)(?<secret>[\w.~+/=-]{8,})
         | (/services/(?-i:T\w+/B\w+)/|/api/webhooks/\d+/|/bot\d{6,}:)(?<secret>[\w-]+)
-        | (?<!END[A-Z ]*)PRIVATE\sKEY-----(\s|\\[rn])*(?<secret>[\w+/=]([\w+/=\s\\]*[\w+/=])?)
+        | PRIVATE\sKEY-----(?<!END[A-Z ]*-----)(\s|\\[rn])*(?<secret>[\w+/=]([\w+/=\s\\]*[\w+/=])?)
         | \b(?<secret>(?-i:eyJ[\w-]{8,}\.eyJ[\w.-]+
             | (gh[pousr]_|github_pat_|glpat-|AIza|xox[abpr]-|[sr]k_(live|test)_|sk-(proj|ant)-)[\w-]{12,}))
         """,
