@@ -114,9 +114,7 @@ internal sealed class BrokerServer(NodeContext node)
         }
         await evidence.Begin();
         await _partitions.Begin();
-        node.Metadata.Watch(leaderless);
-        leaderless.OnChanged([.. node.Partitions.TopicIds]);
-        leaderless.Added = () => node.Shard.Post(_membership, 0);    // sends a heartbeat
+        ReportInHeartbeats(leaderless);
         var (sickness, repairs) = WatchSickness(storage.Directories);
         if (!await _membership.Join())
         {
@@ -189,6 +187,13 @@ internal sealed class BrokerServer(NodeContext node)
             });
         }
         return endpoints;
+    }
+
+    private void ReportInHeartbeats(LeaderlessLogs leaderless)
+    {
+        node.Metadata.Watch(leaderless);
+        leaderless.OnChanged([.. node.Partitions.TopicIds]);
+        leaderless.Added = () => node.Shard.Post(_membership!, 0);    // sends a heartbeat
     }
 
     private void AddHandlers(AdminContext admin)

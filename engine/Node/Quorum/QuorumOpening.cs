@@ -113,22 +113,12 @@ internal sealed class QuorumOpening
             return (null, "bootstrap.checkpoint cannot be read; put back a copy from another controller");
         }
 
-        // A cluster from a backup begins with replicas, whose topics are in its first records.
-        var isRestored = !_settings.HasRegistered && founding.OfType<TopicRecord>().Any();
-        if (log.End == Offset.Zero && !isRestored
-            && saved is not { HasLostLog: true } && _settings.EmptyLogProblem is { } refusal)
+        if (log.End == Offset.Zero && EmptyLogProblem(saved, founding, voters.Latest) is { } refusal)
         {
             return (null, refusal);
         }
-
-        // A controller without the backup must not found such a cluster, so it votes once it has caught up.
-        if (log.End == Offset.Zero && saved is null && founding is [] && RestoredIds.Has(_settings.ClusterId))
+        if (log.End == Offset.Zero && LacksBackup(saved, founding))
         {
-            if (voters.Latest.Voters is [var only] && only.Key.Node == _settings.NodeId)
-            {
-                return (null, $"{_settings.ClusterId} is the id of a restored cluster, but these directories "
-                    + "are new. Fill them with testbed format --from-backup, or remove cluster.id");
-            }
             saved = ElectionState.Initial with { IsNewcomer = !_settings.IsFormatted, HasLostLog = true };
         }
         var guard = new SettingsGuard(_shard, _logDir.Disk, _settings);
@@ -149,6 +139,26 @@ internal sealed class QuorumOpening
         quorum.Start(newest == default ? null : snapshot, isAllowed ? null : guard);
         return (quorum, null);
     }
+
+    private string? EmptyLogProblem(
+        ElectionState? saved, IReadOnlyList<IMetadataRecord> founding, VoterSet voters)
+    {
+        // A cluster from a backup begins with replicas, whose topics are in its first records.
+        var isRestored = !_settings.HasRegistered && founding.OfType<TopicRecord>().Any();
+        if (!isRestored && saved is not { HasLostLog: true } && _settings.EmptyLogProblem is { } problem)
+        {
+            return problem;
+        }
+        var isAlone = voters.Voters is [var only] && only.Key.Node == _settings.NodeId;
+        return isAlone && LacksBackup(saved, founding)
+            ? $"{_settings.ClusterId} is the id of a restored cluster, but these directories are new. Fill "
+                + "them with testbed format --from-backup, or remove cluster.id"
+            : null;
+    }
+
+    /// <summary>Such a node must not found the restored cluster, so it votes once it has caught up.</summary>
+    private bool LacksBackup(ElectionState? saved, IReadOnlyList<IMetadataRecord> founding) =>
+        saved is null && founding is [] && RestoredIds.Has(_settings.ClusterId);
 
     private static bool IsCredential(IMetadataRecord record) =>
         record is UserScramCredentialRecord or RemoveUserScramCredentialRecord;

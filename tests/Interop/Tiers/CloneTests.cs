@@ -43,7 +43,9 @@ public sealed class CloneTests
             await Succeed(TestbedProgram.Run(["relocate", "--as", "copy", .. overrides]));
         }
         await using var clone = await ClusterProcesses.Start(network, CloneId, SettingsOf);
-        await Succeed(clone.TestbedCommand("health", "--wait", "60"));
+
+        // Unlike a volume snapshot, a copy of a running node's files may be incomplete. The brokers say so.
+        await Succeed(clone.TestbedCommand("health", "--wait", "60", "--ignore", "possible-loss"));
 
         var cloned = await Numbers(clone);
         Assert.Equal(cloned.Distinct(), cloned);

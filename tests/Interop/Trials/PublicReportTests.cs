@@ -33,7 +33,7 @@ public sealed class PublicReportTests : IDisposable
 
         var twin = await Search(report, hasBug: false);
 
-        Assert.True($"{twin["result"]}" == $"{report["twinResult"] ?? "passed"}", $"{twin}");
+        Assert.True($"{twin["result"]}" == "passed", $"{twin}");
         if (report["miss"] is null)
         {
             var bug = await Search(report, hasBug: true);
