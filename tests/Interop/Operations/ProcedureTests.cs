@@ -26,7 +26,7 @@ public sealed class ProcedureTests
     public async Task The_procedures_keep_all_features_and_run_despite_the_problems_that_they_mend() =>
         Assert.Equal(
             [
-                "start", "a restart while the store fails", "a restart repairs a replica",
+                "start", "a restart while the store fails", "a broker repairs its replicas",
                 "a restart with a full disk", "a new node replaces a full one", "replace-disk",
                 "backup and restore",
             ],

@@ -78,9 +78,8 @@ run_with_features() {
     hook "$NODE_STOP" 2
     touch data2/t-{0,1,2,3}/00000000000000009999.log    # an offset gap
     hook "$NODE_START" 2
-    await has_problem replica-offline
-    NODE_UPGRADE='[ $1 != 2 ] || rm -r data2/t-?' restart_nodes 1 2
-    check_features 'a restart repairs a replica'
+    tb health --wait 120
+    check_features 'a broker repairs its replicas'
 
     fill_disk
     restart_nodes 3 2
