@@ -183,6 +183,7 @@ internal sealed class Node
             FindsLeader = () => FormatProbe.FindLeader(
                 _context.Shard, OtherControllers(), _context.Security.ToControllers, _context.ClusterId),
             Incarnation = self.Incarnation,
+            Opened = quorum => _copy = new RefusedCopy(_context.Shard, storage, quorum, _context.Metadata),
             CopyFound = () => _copy!.OnOriginalRunning(),
             OlderLeaderFound = leader => _copy!.OnNewer(leader),
             LastBrokerEpoch = storage.LastEpoch,
@@ -196,7 +197,6 @@ internal sealed class Node
                 + "repair or mount the disk, or restore the directory from a backup");
         }
         (_context.Quorum, _context.Directories) = (_quorum, storage.All);
-        _copy = new RefusedCopy(_context.Shard, storage, _quorum, _context.Metadata);
         _context.Security.OnOpened(_quorum);
         if (DirectoryIdentity.NeedsIdToReturn(_context.Settings, _context.ClusterId, _quorum.Voters))
         {
@@ -221,7 +221,7 @@ internal sealed class Node
                 _ = join.Run(_context.Shard, _context.Settings.ControllerHost);
             }
         }
-        return new BootOutcome(_broker is null ? null : await _broker.Start(storage, self, link, _copy));
+        return new BootOutcome(_broker is null ? null : await _broker.Start(storage, self, link, _copy!));
     }
 
     /// <summary>

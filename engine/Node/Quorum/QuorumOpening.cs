@@ -136,6 +136,7 @@ internal sealed class QuorumOpening
             StoredCredentials =
                 [.. (newest == default ? founding : snapshot!.Records).Where(IsCredential), .. _credentials],
         };
+        _settings.Opened?.Invoke(quorum);
         quorum.Start(newest == default ? null : snapshot, isAllowed ? null : guard);
         return (quorum, null);
     }

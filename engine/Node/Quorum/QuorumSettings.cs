@@ -59,6 +59,12 @@ internal sealed record QuorumSettings
     /// <summary>The advertised addresses of all this node's listeners.</summary>
     internal IReadOnlyList<NetworkAddress> Advertised { get; init; } = [];
 
+    /// <summary>
+    /// Called before the replica sends its first request. The next two callbacks can follow at any time after
+    /// that, even before <see cref="QuorumOpening"/> has returned to its caller.
+    /// </summary>
+    internal Action<MetadataQuorum>? Opened { get; init; }
+
     /// <summary>Called when a voter has found another process on a copy of this node's directory.</summary>
     internal Action? CopyFound { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Boot;
@@ -119,6 +120,29 @@ public sealed class CopiedDiskTests
 
         Assert.Contains(IsCopy, copy.Problem);
         Assert.Equal(end, bench[OnlyBroker].Node.Metadata.Image.AppliedEnd);
+    }
+
+    /// <summary>On a busy machine, the refusal arrives while the quorum is still being opened.</summary>
+    [Fact]
+    public void The_copy_of_a_controller_also_ends_if_its_start_is_slower_than_the_refusal()
+    {
+        var bench = new MachineBench(isDynamic: false, postDelayMsMax: 5);
+        var (original, hasRaced) = (Follower(bench), false);
+
+        for (var number = 10 + original; number < 1_000 && !hasRaced; number += 10)
+        {
+            var refusals = bench.World.Trace.Marks.GetValueOrDefault("copy-refused");
+            var copy = bench.Add(number, Controllers, bench.Snapshot(original));
+            bench.World.RunWhile(
+                () => bench.World.Trace.Marks.GetValueOrDefault("copy-refused") == refusals,
+                bench.World.Now.PlusMs(SessionMs));
+            hasRaced = copy.Node.Quorum is null;
+            bench.Until(() => copy.Problem is not null || copy.IsBooted);
+            Assert.Contains(IsCopy, copy.Problem);
+            bench.Crash(number);
+        }
+
+        Assert.True(hasRaced);
     }
 
     /// <summary>The two remaining processes would be a majority, if the copy's vote counted.</summary>

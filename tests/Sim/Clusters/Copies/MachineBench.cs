@@ -24,8 +24,9 @@ internal sealed class MachineBench : IOracle
     private readonly bool _isDynamic;
     private readonly SortedDictionary<int, BenchMachine> _machines = [];
 
-    public MachineBench(bool isDynamic)
+    public MachineBench(bool isDynamic, long postDelayMsMax = 0)
     {
+        World = new(new WorldOptions { Seed = 7, PostDelayTicksMax = postDelayMsMax * Instant.TicksPerMs });
         _isDynamic = isDynamic;
         World.Trace.AddOracle(this);
         foreach (var id in All)
@@ -40,7 +41,7 @@ internal sealed class MachineBench : IOracle
 
     public static int[] All => [1, 2, 3, OnlyBroker];
 
-    public World World { get; } = new(7);
+    public World World { get; }
 
     public BenchMachine this[int machine] => _machines[machine];
 
