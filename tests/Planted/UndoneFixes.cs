@@ -368,5 +368,10 @@ internal static class UndoneFixes
         new("voter-change-asked-twice", ["E1"], [
             new("sim/Strict/Causes/ErrorCauses.cs", "when IsMade(call)", "when IsMade(call) && false"),
         ]),
+
+        // A broker returns from a power cut at once, and its old session ends after the fault's window.
+        new("fenced-long-after-a-power-cut", ["E4"], [
+            new("sim/Strict/Causes/Disturbances.cs", "_silentlyDead.Add(registered);", ""),
+        ]),
     ];
 }

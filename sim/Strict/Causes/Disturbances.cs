@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Node.Quorum;
 using Testbed.Node.Replication;
@@ -18,7 +19,8 @@ namespace Testbed.Sim.Strict;
 /// </summary>
 /// <remarks>
 /// A fault of a client affects only that client. After a change of a topic, errors about its leaders are
-/// accepted for 1.5 s. For a client that was idle, that time begins with its first error.
+/// accepted for 1.5 s. For a client that was idle, that time begins with its first error. A power cut closes
+/// no connection, so it lasts until the controller has ended the session of the dead process.
 /// </remarks>
 internal sealed class Disturbances(Cluster cluster) : IOracle
 {
@@ -37,6 +39,7 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
     private readonly Dictionary<NodeId, Instant> _troubledUntil = [];
     private readonly Dictionary<string, Instant> _changedAt = [];
     private readonly Dictionary<int, ClientPlan> _clients = ClientsOf(cluster.Plan);
+    private readonly List<BrokerImage> _silentlyDead = [];    // registrations that are still unfenced
     private bool _hasHadReset;
     private Instant _formedAt = new Instant(0).PlusMs(FormingMaxMs);
     private Instant _settledAt;
@@ -153,6 +156,11 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
     {
         switch (happened)
         {
+            case NodeCrashed { Kind: CrashKind.PowerCut, Incarnation: > 0 }
+                when cluster.NewestMetadata.Broker(node) is { } registered:
+                _silentlyDead.Add(registered);
+                Trouble(node, time);
+                break;
             case NodeCrashed or NodeStarted { Incarnation: > 1 }:
                 Trouble(node, time);
                 break;
@@ -198,6 +206,11 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
                 Disturb(machine.Node.PausedUntil);
             }
         }
+        if (_silentlyDead.Count > 0)
+        {
+            _silentlyDead.RemoveAll(HasEnded);
+            _silentlyDead.ForEach(broker => Trouble(broker.Id, Now));
+        }
         if (Now.PlusMs(FormedMs) < _formedAt && cluster.Machines.TrueForAll(HasJoined))
         {
             _formedAt = Now.PlusMs(FormedMs);
@@ -229,6 +242,10 @@ internal sealed class Disturbances(Cluster cluster) : IOracle
         Look();
         return _formedAt < time && _settledAt < time;
     }
+
+    private bool HasEnded(BrokerImage registration) =>
+        cluster.NewestMetadata.Broker(registration.Id) is not { IsFenced: false } broker
+        || broker.Epoch != registration.Epoch;
 
     private void OnChanged(string topic) => ChangedAt = _changedAt[topic] = Now;
 
