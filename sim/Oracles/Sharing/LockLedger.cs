@@ -154,7 +154,7 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
     public bool MayEnd(long offset)
     {
         if (_ended.GetValueOrDefault(offset) || loaded.IsDone(offset) || offset < LogStart
-            || (_mayHideAborted && Transactions?.RunAt(new(offset)) is { Fate: TxnFate.Aborted }))
+            || (_mayHideAborted && Transactions?.MayCountAs(new(offset), TxnFate.Aborted) == true))
         {
             return true;
         }
@@ -212,9 +212,8 @@ internal sealed class LockLedger(ShareBroker broker, ShareKey key, StoredShare l
         var fits = offset < _deliveredEnd || span < (isStrict ? window : 2 * window);
         Require(SharePromises.Window, offset, fits, "exceeds share.partition.max.record.locks");
         var isVisible = offset < _partition.HighWatermark.Value && (!IsReadCommitted
-            || Transactions?.RunAt(new(offset)) is null or { Fate: TxnFate.Committed }
-            || (Transactions.RunAt(new(offset))!.Fate == TxnFate.Open
-                && Transactions.IsCommittedByRebuild(new(offset))));
+            || Transactions?.RunAt(new(offset)) is null
+            || Transactions.MayCountAs(new(offset), TxnFate.Committed));
         Require(SharePromises.Isolation, offset, isVisible, "is delivered, but is not committed");
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Models.Transactions;
@@ -13,8 +14,8 @@ internal sealed class CommittedTransactions
 {
     private readonly List<TransactionRun> _runs = [];                   // by first offset
     private readonly SortedDictionary<long, TransactionRun> _open = []; // by producer id
-    private readonly List<StoredBatch> _commitMarkers = [];             // appended since the last rebuild
-    private readonly List<StoredBatch> _rebuiltMarkers = [];
+    private readonly List<TransactionalBatchAppended> _markers = [];    // appended since the last rebuild
+    private readonly List<TransactionalBatchAppended> _rebuiltMarkers = [];
 
     // Neither is enumerated. The key of a batch is its leader epoch and base offset.
     private readonly Dictionary<(LeaderEpoch, Offset), TransactionalBatchAppended> _appended = [];
@@ -33,27 +34,39 @@ internal sealed class CommittedTransactions
     public void OnAppended(in TransactionalBatchAppended appended)
     {
         _appended.TryAdd((appended.Batch.Epoch, appended.Batch.BaseOffset), appended);
-        if (appended.Marker is { Type: ControlRecordType.Commit })
+        if (appended.Marker is not null)
         {
-            _commitMarkers.Add(appended.Batch);
+            _markers.Add(appended);
         }
     }
 
     /// <summary>Call when a replica has rebuilt its producer state for a log that ends here.</summary>
     public void OnRebuilt(Offset end)
     {
-        _rebuiltMarkers.AddRange(_commitMarkers.FindAll(marker => marker.BaseOffset < end));
-        _commitMarkers.RemoveAll(marker => marker.BaseOffset < end);
+        _rebuiltMarkers.AddRange(_markers.FindAll(marker => marker.Batch.BaseOffset < end));
+        _markers.RemoveAll(marker => marker.Batch.BaseOffset < end);
     }
 
     /// <summary>
-    /// Whether a replica may serve this record although its commit marker is above the high watermark. A
-    /// producer snapshot does not list such transactions, as in Kafka.
+    /// Whether a replica may treat a record's transaction as committed, or as aborted. A replica that has
+    /// rebuilt its producer state also counts the markers above the high watermark, because a producer
+    /// snapshot does not list their transactions, as in Kafka.
     /// </summary>
-    public bool IsCommittedByRebuild(Offset offset) =>
-        RunAt(offset) is { } run
-        && _rebuiltMarkers.Exists(marker =>
-            marker.Producer.ProducerId == run.Producer && marker.BaseOffset > offset);
+    public bool MayCountAs(Offset offset, TxnFate fate)
+    {
+        var run = RunAt(offset);
+        if (run is not { Fate: TxnFate.Open })
+        {
+            return run?.Fate == fate;
+        }
+
+        // Only the producer's next marker ends the transaction. Each leader may have written its own.
+        var type = fate == TxnFate.Committed ? ControlRecordType.Commit : ControlRecordType.Abort;
+        return _rebuiltMarkers
+            .Where(it => it.Batch.Producer.ProducerId == run.Producer && it.Batch.BaseOffset > offset)
+            .GroupBy(static it => it.Batch.Epoch)
+            .Any(markers => markers.MinBy(static it => it.Batch.BaseOffset).Marker?.Type == type);
+    }
 
     public void OnData(in StoredBatch batch)
     {

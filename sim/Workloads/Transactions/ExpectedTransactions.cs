@@ -30,9 +30,9 @@ internal sealed class ExpectedTransactions(World world, TransactionSteps steps)
     public TxnFate? FateAt(TopicPartition partition, Offset offset) =>
         steps.Partitions.GetValueOrDefault(partition)?.RunAt(offset)?.Fate;
 
-    /// <inheritdoc cref="CommittedTransactions.IsCommittedByRebuild"/>
+    /// <inheritdoc cref="CommittedTransactions.MayCountAs"/>
     public bool IsCommittedByRebuild(TopicPartition partition, Offset offset) =>
-        steps.Partitions[partition].IsCommittedByRebuild(offset);
+        steps.Partitions[partition].MayCountAs(offset, TxnFate.Committed);
 
     /// <summary>Call when a producer has begun a transaction.</summary>
     public ClientTransaction Begin(ClientContext client, TransactionalProducer producer)
