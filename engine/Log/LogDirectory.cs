@@ -27,6 +27,7 @@ internal sealed class LogDirectory
         Room = new DiskRoom(shard, disk);
         Syncs = new SharedSyncs(shard, this);
         Waits = new WriteWaits(shard);
+        Repairs = new RepairHistory(shard, this);
         RecoveryPoints = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.RecoveryPointFile, Fail);
         LogStarts = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.LogStartFile, Fail);
         HighWatermarks = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.HighWatermarkFile, Fail);
@@ -89,6 +90,8 @@ internal sealed class LogDirectory
     internal SharedSyncs Syncs { get; }
 
     internal WriteWaits Waits { get; }
+
+    internal RepairHistory Repairs { get; }
 
     /// <summary>
     /// Returns operator instructions for recovering from a failed sync. Until the volume is remounted, the

@@ -131,6 +131,7 @@ internal sealed class BrokerServer(NodeContext node)
         _logs.Start();
         sickness.Start();
         repairs.Start();
+        new ReplacedFiles(node).Start();
         _ = _scrubber!.Run();
         node.Tiers.Start(node.Self, controller);
         foreach (var directory in storage.All)
@@ -150,7 +151,7 @@ internal sealed class BrokerServer(NodeContext node)
     /// Performs a controlled shutdown. The broker serves requests until its leaderships have moved to other
     /// brokers. It then flushes all logs, the metadata log last.
     /// </summary>
-    public async EngineTask Stop(MetadataQuorum quorum)
+    public async EngineTask Stop(MetadataQuorum quorum, DirectoryScrub files)
     {
         if (_logs is null)
         {
@@ -164,9 +165,11 @@ internal sealed class BrokerServer(NodeContext node)
             }
             _server!.Stop();
             _parts!.Stop();
-            _scrubber!.IsStopped = true;
+            var scrubbing = _scrubber!.Stop();
             node.Tiers.Stop();
             await _partitions!.StopCopying();
+            await scrubbing;
+            await files.Stop();
             await _logs.Stop(quorum);
         }
     }

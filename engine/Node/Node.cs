@@ -10,6 +10,7 @@ using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Node.Quorum;
 using Testbed.Node.Registry;
+using Testbed.Node.Repairs;
 using Testbed.Node.Replication;
 using Testbed.Node.Serving;
 using Testbed.Node.Settings;
@@ -29,6 +30,7 @@ internal sealed class Node
     private MetadataQuorum? _quorum;    // null before Boot
     private LogDirectory? _metadataDirectory;    // null before Boot
     private RefusedCopy? _copy;    // null before Boot
+    private DirectoryScrub? _files;    // null before Boot
     private bool _isStopping;
 
     public Node(IShard shard, NodeSettings settings)
@@ -203,12 +205,7 @@ internal sealed class Node
             _context.Shard.Trace.Emit(new ClusterIdUnset(_context.ClusterId));
         }
         var values = _context.Settings.Values;
-        _ = new SnapshotSchedule(
-            _context.Shard,
-            _context.Metadata,
-            _quorum,
-            values.Get(Setting.Controller.MetadataLogMaxRecordBytesBetweenSnapshots),
-            values.Duration(Setting.Controller.MetadataLogMaxSnapshotIntervalMs));
+        _files = KeepFiles(storage.Metadata, _quorum);
         var controller = _controller?.Start(_quorum, self);
         var link = new ControllerLink(_context.Shard, _context.Metadata, _quorum, controller);
         if (controller is not null)
@@ -267,10 +264,11 @@ internal sealed class Node
         }
         if (_broker is not null)
         {
-            await _broker.Stop(_quorum);
+            await _broker.Stop(_quorum, _files!);
         }
         else
         {
+            await _files!.Stop();
             await _quorum.Stop();
         }
     }
@@ -287,6 +285,23 @@ internal sealed class Node
                 RestError.NotServing,
                 $"Node {_context.Settings.NodeId} does not serve the registry, because "
                     + $"{Describe(isComplete: false).NotReady ?? "it is no broker"}.");
+
+    /// <summary>Begins to take snapshots of the metadata, and to check the files of no replica.</summary>
+    private DirectoryScrub KeepFiles(LogDirectory metadata, MetadataQuorum quorum)
+    {
+        var snapshots = new SnapshotSchedule(
+            _context.Shard,
+            _context.Metadata,
+            quorum,
+            Settings.Values.Get(Setting.Controller.MetadataLogMaxRecordBytesBetweenSnapshots),
+            Settings.Values.Duration(Setting.Controller.MetadataLogMaxSnapshotIntervalMs));
+        IFileCheck[] checks = [new MetadataCheck(_context.Shard, metadata, quorum, snapshots)];
+        var files = new DirectoryScrub(_context, checks);
+        (_context.CheckFiles, _context.FileTroubles) = (files.Check, () => files.Troubles);
+        quorum.WhenDamaged(files.OnDamageSuspected);
+        _ = files.Run();
+        return files;
+    }
 
     private List<NetworkAddress> OtherControllers() =>
     [

@@ -60,7 +60,11 @@ public sealed record NodeStatus
 /// <summary>One log directory of a node.</summary>
 public sealed record DirectoryStatus(string Path, string? OfflineReason)
 {
-    internal static DirectoryStatus Of(LogDirectory it) => new(it.Disk.Name, it.OfflineReason);
+    /// <summary>The repairs of each kind that has had one.</summary>
+    internal IReadOnlyList<KeyValuePair<string, long>> Repairs { get; init; } = [];
+
+    internal static DirectoryStatus Of(LogDirectory it) =>
+        new(it.Disk.Name, it.OfflineReason) { Repairs = [.. it.Repairs.Counts] };
 }
 
 /// <summary>One group and its committed offsets.</summary>

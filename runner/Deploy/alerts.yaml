@@ -77,6 +77,17 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has found a damaged object in its store. testbed health names it."
+      - alert: TestbedFileDamaged
+        expr: testbed_problem{kind=~"damaged-file|replicas-differ"} > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has found damage that it cannot repair. Do not stop it, and run testbed health."
+      - alert: TestbedRepaired
+        expr: increase(testbed_repairs_total[1d]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.directory }} of {{ $labels.instance }} has needed a repair. Check that disk."
       - alert: TestbedClientsRefused
         expr: testbed_problem{kind="clients-refused"} > 0
         for: 2m

@@ -2,7 +2,6 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Testbed.Sim.Faults;
 using Testbed.Sim.Formats;
 
 namespace Testbed.Sim.Plans;
@@ -124,28 +123,4 @@ internal sealed record BackupTakerPlan : OperatorPlan
 
     /// <summary>If true, the store of the backups fails and loses objects during the workload.</summary>
     public bool HasStoreFaults { get; init; }
-}
-
-/// <summary>An operator who runs `testbed health` during the faults, and when they have ended.</summary>
-internal sealed record HealthWatcherPlan : OperatorPlan
-{
-    /// <summary>A node whose restart is blocked after the run, until the check has named it.</summary>
-    public int? BlockedNode { get; init; }
-
-    public RestartBlocker Blocker { get; init; }
-
-    /// <summary>A broker whose disks hang after the run, while writes must go on.</summary>
-    public int? SickNode { get; init; }
-
-    /// <summary>Freezes the sick broker's process instead.</summary>
-    public bool IsFrozen { get; init; }
-
-    /// <summary>A node that is down after the run, until the check has named it and its partitions.</summary>
-    public int? StoppedNode { get; init; }
-
-    /// <summary>A node whose disk is almost full after the run, until the check has named it.</summary>
-    public int? CrowdedNode { get; init; }
-
-    /// <summary>A broker on which a batch is damaged after the run, until a scrub has repaired it.</summary>
-    public int? DamagedNode { get; init; }
 }

@@ -32,7 +32,7 @@ internal static class PlantedSicknessBugs
         // A repair trusts another replica's bytes, although they are damaged too.
         new("repair-from-bad-copy", ["L2"], [
             new(
-                "engine/Log/Reading/SegmentRepair.cs",
+                "engine/Log/Repairing/SegmentRepair.cs",
                 "!IsUnchanged || !BatchCheck.IsBatch(bytes.Span)",
                 "!IsUnchanged || bytes.IsEmpty"),
         ]) { Replicas = 3 },

@@ -240,7 +240,7 @@ internal static class UndoneFixes
 
         // A damaged segment whose indexes cannot be rebuilt is never opened, and so never repaired.
         new("unopenable-segment-stays-damaged", ["V12"], [
-            new("engine/Log/Reading/SegmentRepair.cs", "await RepairUnloaded(sources)", "isGone"),
+            new("engine/Log/Repairing/SegmentRepair.cs", "await RepairUnloaded(sources)", "isGone"),
         ]),
 
         // A backup that is repeated on a silent cluster stops the remaining node, fails, and starts none.

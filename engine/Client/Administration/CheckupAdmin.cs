@@ -13,10 +13,13 @@ internal sealed class CheckupAdmin(ClusterClient cluster)
     /// <param name="nodes">That broker itself, or voters.</param>
     /// <param name="triesRestart">True to get only the problems that a restart would have.</param>
     /// <param name="timeoutMs">The time for the response.</param>
+    public EngineTask<AdminResult<List<DescribeQuorumResponseCheckup>>> Describe(
+        NodeId broker, List<int> nodes, bool triesRestart, long timeoutMs) => Describe(
+        broker, new() { CheckedNodes = nodes, TriesRestart = triesRestart, WantsRepairs = true }, timeoutMs);
+
     public async EngineTask<AdminResult<List<DescribeQuorumResponseCheckup>>> Describe(
-        NodeId broker, List<int> nodes, bool triesRestart, long timeoutMs)
+        NodeId broker, DescribeQuorumRequest request, long timeoutMs)
     {
-        var request = new DescribeQuorumRequest { CheckedNodes = nodes, TriesRestart = triesRestart };
         var outcome = await cluster.Send<DescribeQuorumResponse>(broker, request, new(timeoutMs));
         return outcome.Response switch
         {

@@ -48,7 +48,7 @@ public sealed class LogDirectoryAdmin(ClusterClient cluster)
     internal async EngineTask<AdminResult<List<DescribeLogDirsResponseTrouble>>> DescribeTroubles(
         NodeId broker, long timeoutMs)
     {
-        var request = new DescribeLogDirsRequest { Topics = [], WantsTroubles = true };
+        var request = new DescribeLogDirsRequest { Topics = [], WantsTroubles = true, WantsRepairs = true };
         var result = await Send<DescribeLogDirsResponse>(broker, request, timeoutMs);
         return result.With(static response => response.Troubles);
     }

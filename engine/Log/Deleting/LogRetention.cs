@@ -123,10 +123,12 @@ internal sealed class LogRetention(IShard shard, PartitionLog log)
 
     private async EngineTask<IoStatus> DeleteOldest()
     {
+        var isMissing = _store.Segments[0].IsMissing;
         var baseOffset = _store.Segments[0].BaseOffset;
         _store.RemoveRange(0, 1);
         var path = _store.PathOf(LogFileNames.Segment(baseOffset));
         var status = await log.LogDir.Deletions.Delete(path, log.Settings.FileDeleteDelayMs);
-        return status == IoStatus.Ok ? await _files.Delete(baseOffset) : status;
+        var isGone = status == IoStatus.Ok || (status == IoStatus.NotFound && isMissing);
+        return isGone ? await _files.Delete(baseOffset) : status;
     }
 }

@@ -60,7 +60,7 @@ internal sealed class PieceDownloads(
         BufferCount--;
     }
 
-    private static RemoteStatus StatusOf(
+    public static RemoteStatus StatusOf(
         in PieceAddress address, ReadOnlySpan<byte> bytes, StoreResult read, int readFrom)
     {
         if (!read.IsOk)

@@ -7,7 +7,10 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Maintenance.Health;
 
-/// <summary>Lets brokers check and compare their replicas now, and waits a while for the repairs.</summary>
+/// <summary>
+/// Lets brokers check and compare their replicas now, and waits a while for the repairs. It then lets the
+/// nodes check their other files, and names what none has checked.
+/// </summary>
 /// <param name="topic">Null for all topics.</param>
 /// <param name="broker">Null for all brokers.</param>
 /// <param name="bytesPerSecond">The highest rate of each broker; 0 for no limit.</param>
@@ -36,6 +39,7 @@ internal sealed class ClusterScrub(string? topic, int? broker, long bytesPerSeco
 
     public async EngineTask<List<ScrubReport>> Run(ClusterQueries queries)
     {
+        var began = queries.Shard.Now;
         var brokers = await Brokers(queries);
         var scrub = new DescribeLogDirsRequestScrub
         {
@@ -47,8 +51,37 @@ internal sealed class ClusterScrub(string? topic, int? broker, long bytesPerSeco
         _progress = [.. brokers.Select(static _ => new DescribeLogDirsResponseScrub())];
         var reports = await ClusterQueries.AskEach(
             brokers, id => Follow(queries, scrub, id, brokers.IndexOf(id)));
-        return [.. reports.SelectMany(static it => it)];
+        List<ScrubReport> ofReplicas = [.. reports.SelectMany(static it => it)];
+        if (SharedWith is not null)
+        {
+            return ofReplicas;
+        }
+        var ofNodes =
+            await new NodeFileScrub(queries, began).Run(topic is null && broker is null ? null : brokers);
+        ofNodes.RemoveAll(it => (it.Partition is { } name && name.Topic != (topic ?? name.Topic))
+            || ofReplicas.Exists(known => Covers(known, it)));
+        var hasOlder = ofNodes.Exists(it => it.IsLeftOut && brokers.Contains(it.Broker));
+        var unread = UnreadTiers(mayBeLeftOut: broker is not null || hasOlder);
+        return [.. ofReplicas, .. ofNodes, .. unread];
     }
+
+    /// <summary>A broker that has not answered, or has named its own repair, needs no second line.</summary>
+    private static bool Covers(ScrubReport known, ScrubReport other) => known.Broker == other.Broker
+        && (known.Partition is null ? !other.IsRepaired
+            : known.IsRepaired && known.Partition == other.Partition);
+
+    private IEnumerable<ScrubReport> UnreadTiers(bool mayBeLeftOut) =>
+        from tier in _progress.SelectMany(static it => it.Tiers)
+        group tier.IsLeader by new TopicPartition(tier.Topic, tier.PartitionIndex) into replicas
+        where !replicas.Contains(true)
+        select new ScrubReport(
+            ScrubReport.NoNode,
+            replicas.Key,
+            "the remote records are not read, because the partition's leader has not taken part",
+            IsRepaired: false)
+        {
+            IsLeftOut = mayBeLeftOut,
+        };
 
     private async EngineTask<List<int>> Brokers(ClusterQueries queries)
     {
@@ -108,6 +141,17 @@ internal sealed class ClusterScrub(string? topic, int? broker, long bytesPerSeco
 /// <summary>A finding of a scrub. It has no partition if it concerns the whole broker.</summary>
 internal sealed record ScrubReport(int Broker, TopicPartition? Partition, string Words, bool IsRepaired)
 {
+    /// <summary>The broker of a finding that concerns no single node.</summary>
+    public const int NoNode = -1;
+
+    /// <summary>True if the node reports on its own files, and need not be a broker.</summary>
+    public bool IsOfNode { get; init; }
+
+    /// <summary>True if it only names a part that was not asked for, or that its node cannot check.</summary>
+    public bool IsLeftOut { get; init; }
+
+    public bool IsOpen => !IsRepaired && !IsLeftOut;
+
     /// <summary>True if the replica has no damage now.</summary>
     public bool IsReadable { get; init; }
 

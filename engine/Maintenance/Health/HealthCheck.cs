@@ -133,8 +133,8 @@ internal sealed record HealthCheck(string Summary, List<ClusterProblem> Problems
             .Where(IsKept)
             .Concat(HealthRules.OfBrokers(cluster))
             .Concat(answers.SelectMany(OfBroker).Where(IsKept));
-        var isWarning =
-            ofNodes.ToLookup(static it => it.Kind is NodeTrouble.WithoutEffect or NodeTrouble.SchemaSkipped);
+        var isWarning = ofNodes.ToLookup(static it =>
+            it.Kind is NodeTrouble.WithoutEffect or NodeTrouble.SchemaSkipped or NodeTrouble.Repaired);
         var ofPartitions = HealthRules.OfPartitions(troubled, configs);
         return new(
             $"{running.Count} of {cluster.Brokers.Count} brokers, "

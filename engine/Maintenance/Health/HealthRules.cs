@@ -35,7 +35,7 @@ internal static class HealthRules
         NodeTrouble.ReplicaLacksRoom, NodeTrouble.LoginFailing, NodeTrouble.CertificateExpired,
         NodeTrouble.RestartBlocked, HangingTransactions.Kind, NodeTrouble.WithoutEffect,
         NodeTrouble.SchemaSkipped, NodeTrouble.DiskSlow, NodeTrouble.BrokerDemoted,
-        NodeTrouble.ReplicasDiffer,
+        NodeTrouble.ReplicasDiffer, NodeTrouble.DamagedFile, NodeTrouble.Repaired,
         ClusterProblem.ClusterUnknown, ClusterProblem.QuorumUnknown, ClusterProblem.TopicsUnknown,
         ClusterProblem.DirectoriesUnknown,
     ];

@@ -42,7 +42,7 @@ internal sealed class LogCleaning(NodeContext node)
             await _turn.Take();
         }
         _uncleanable.RemoveAll(
-            static it => it.Partition.IsRemoved || it.Partition.RepairCount > it.RepairCount);
+            it => it.Partition.IsRemoved || node.Repairs.RepairCount(it.Partition.Id) > it.RepairCount);
         _failedEarly.Clear();
         var passedOver =
             new SortedSet<TopicPartition>(_uncleanable.ConvertAll(static it => it.Partition.Name));
@@ -102,7 +102,7 @@ internal sealed class LogCleaning(NodeContext node)
     private EngineTask<CleanOutcome> Begin(Partition partition, CleanableRange range)
     {
         var log = partition.Log;
-        (_running, _repairCount) = (log, partition.RepairCount);
+        (_running, _repairCount) = (log, node.Repairs.RepairCount(partition.Id));
         return log.Compaction.Run(
             range, SettingsOf(log), partition.AdvanceCompactedByAll(), node.Shard.WallMs);
     }

@@ -49,6 +49,10 @@ internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
 
     public void OnChanged(IReadOnlyCollection<Uuid> topics) => TakeIfDue();
 
+    /// <summary>Tries <see cref="MetadataQuorum.ReplaceLog"/> with the metadata in memory.</summary>
+    public async EngineTask<bool> ReplaceLog() =>
+        IsImageWhole && !_isWriting && await Take(replacesLog: true);
+
     void IWork.Run(long token)
     {
         _isIntervalOver = _quorum.CommittedBytes > _bytesBefore;
@@ -75,18 +79,22 @@ internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
     {
         if (IsDue && IsImageWhole && !_isWriting)
         {
-            _ = Take();
+            _ = Take(replacesLog: false);
         }
     }
 
-    private async EngineTask Take()
+    private async EngineTask<bool> Take(bool replacesLog)
     {
         _bytesBefore = _quorum.CommittedBytes;
         _downgradesBefore = _metadata.DowngradeCount;
         (_isIntervalOver, _isWriting) = (false, true);
         var records = ImageRecords.Of(_metadata.Image).ToList();
-        await _quorum.TakeSnapshot(records, MetadataVersions.Fit(records, _metadata.Image));
+        var versionOf = MetadataVersions.Fit(records, _metadata.Image);
+        var isTaken = await (replacesLog
+            ? _quorum.ReplaceLog(records, versionOf)
+            : _quorum.TakeSnapshot(records, versionOf));
         _isWriting = false;
         TakeIfDue();    // an idle cluster has no later change that would start it
+        return isTaken;
     }
 }

@@ -13,6 +13,7 @@ namespace Testbed.Node.Placement;
 ///   topic-7.UUID-delete            waiting for deletion
 ///   topic-7.UUID-future            being copied from another log directory
 ///   topic-7.UUID-stray             belongs to no known partition; kept for the operator to inspect
+///   topic-7.replaced...-stray      a damaged replica, kept until its new copy is in sync
 ///   TOPICID-7.UUID-moved           an empty file; see MoveMarkers
 /// </code>
 /// The topic name is shortened if the result would exceed the file name limit.
@@ -24,12 +25,27 @@ internal static class DirectoryNames
     private const string Future = "-future";
     private const string Moved = "-moved";
     private const string None = "-none";
+    private const string Replaced = "replaced";    // as the start of an id, so that Kafka leaves it alone
     private const int KafkaIdLength = 32;    // Kafka writes the UUID in hexadecimal digits
 
     public static string OfDeleted(string directory, Uuid unique) => Aside(directory, unique, Deleted);
 
     public static string OfStray(string directory, Uuid unique) =>
         Aside(IsFuture(directory) ? directory[..directory.LastIndexOf('.')] : directory, unique, Stray);
+
+    public static string OfReplaced(string directory, Uuid unique)
+    {
+        var isId = Uuid.TryParse(Replaced + unique.ToString()[Replaced.Length..], out var marked);
+        Invariant.Assert(isId);
+        return OfStray(directory, marked);
+    }
+
+    /// <summary>Returns null unless <see cref="OfReplaced"/> has made the name.</summary>
+    public static TopicPartition? ParseReplaced(string name) =>
+        IdIn(name, Stray)?.StartsWith(Replaced, StringComparison.Ordinal) == true
+        && TryParse(name[..name.LastIndexOf('.')], out var partition)
+            ? partition
+            : null;
 
     public static string OfFuture(string directory, Uuid unique) => Aside(directory, unique, Future);
 

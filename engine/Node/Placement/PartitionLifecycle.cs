@@ -271,14 +271,6 @@ internal sealed class PartitionLifecycle : IMetadataWatcher, ILogDirectoryListen
         _node.Partitions.Of(now.Id).ForEach(_reports.Tell);
         await RemoveUnassigned(now);
         _node.Visibility.Show(topic);
-        foreach (var partition in _node.Partitions.Of(now.Id).Where(static it => it.SetAside.Count > 0))
-        {
-            if (now.Partitions[partition.Name.Partition].Isr.Contains(_node.Settings.NodeId.Value))
-            {
-                _node.Shard.Trace.Mark("replica-copied-again");
-                await PartitionRemoval.DeleteSetAside(partition);
-            }
-        }
     }
 
     /// <summary>

@@ -149,14 +149,14 @@ internal sealed class PartitionOpener(
     {
         var name = new TopicPartition(topic.Name, image.Index);
         Invariant.Assert(name.ToString() != MetadataQuorum.Directory);
-        List<(IDisk, string)> setAside = [];
         if (node.Partitions.Remove(topic.Id, image.Index) is { } lost)
         {
             node.Shard.Trace.Mark("node.lost-replica-anew");
+            var isCopiedAgain = _locator.IsCopiedAgain(lost, image);
             lost.BecomeRemoved(ErrorCode.NotLeaderOrFollower);
             await lost.Log.Close();
-            var strays = await _locator.Clear(name, topic.Id);
-            setAside = _locator.IsCopiedAgain(lost, image) ? [.. lost.SetAside, .. strays] : [];
+            await _locator.Clear(name, topic.Id, isCopiedAgain);
+            node.Repairs.OnLogGone(lost.Id);
         }
         var settings = node.SettingsOf(topic.Name);
         var logDir = await _locator.Find(name, topic.Id, image);
@@ -169,7 +169,7 @@ internal sealed class PartitionOpener(
         }
         var end = logDir is { IsOffline: false } ? Partition.KeptEnd(logDir.Disk, name, topic.Id) : null;
         var log = await OpenLog(logDir, name, topic.Id, image, end, settings.Log);
-        var partition = new Partition(name, topic.Id, log, end, settings, node.Self) { SetAside = setAside };
+        var partition = new Partition(name, topic.Id, log, end, settings, node.Self);
         if (partition.LacksRecords)
         {
             await log.LogDir.ForgetCompaction(name);

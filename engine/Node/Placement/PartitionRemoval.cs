@@ -28,6 +28,7 @@ internal sealed class PartitionRemoval : IDeadlineSink<PendingPartitionDeletion>
     public async EngineTask Remove(Partition partition, ErrorCode reason)
     {
         partition.BecomeRemoved(reason);
+        _node.Repairs.OnLogGone(partition.Id);
 
         // A later topic with this name must not look as if it had lost its records.
         if (partition.Log.LogDir.RecoveryPoints.Of(partition.Name) > Offset.Zero)
@@ -35,7 +36,6 @@ internal sealed class PartitionRemoval : IDeadlineSink<PendingPartitionDeletion>
             partition.Log.LogDir.RecoveryPoints.Set(partition.Name, Offset.Zero);
         }
         await ScheduleDeletion(partition.Log);
-        await DeleteSetAside(partition);
     }
 
     /// <summary>
@@ -62,16 +62,6 @@ internal sealed class PartitionRemoval : IDeadlineSink<PendingPartitionDeletion>
             _node.Shard.Now.PlusMs(log.Settings.FileDeleteDelayMs),
             new PendingPartitionDeletion(disk, renamed.IsOk ? away : null, log));
         return isAway;
-    }
-
-    /// <summary>Deletes the damaged files that the replica has replaced.</summary>
-    public static async EngineTask DeleteSetAside(Partition partition)
-    {
-        foreach (var (disk, directory) in partition.SetAside.ToArray())
-        {
-            await Delete(disk, directory);
-        }
-        partition.SetAside.Clear();
     }
 
     /// <summary>Deletes the removed replicas without their delay.</summary>

@@ -93,7 +93,7 @@ internal sealed class ReplicaLocator(
 
     /// <summary>After a possible loss, the damaged log may have records that the leader lacks.</summary>
     public bool IsCopiedAgain(Partition partition, PartitionImage image) =>
-        partition.MayBeCopiedAgain && image is { Loss: null, Isr.Count: > 0 } && IsReplaced(image);
+        node.Repairs.IsGivenUp(partition.Id) && image is { Loss: null, Isr.Count: > 0 } && IsReplaced(image);
 
     /// <summary>
     /// Tracks whether this offline log is lost, which means that the metadata assigns it to no online
@@ -112,17 +112,24 @@ internal sealed class ReplicaLocator(
     }
 
     /// <summary>Renames all remains of a replica to "-stray" before the replica is recreated.</summary>
-    /// <returns>The new names.</returns>
-    public async EngineTask<List<(IDisk Disk, string Directory)>> Clear(TopicPartition name, Uuid topicId)
+    /// <param name="name">The replica's partition.</param>
+    /// <param name="topicId">Its topic.</param>
+    /// <param name="isCopiedAgain">True if they are needed only until the new replica is in sync.</param>
+    public async EngineTask Clear(TopicPartition name, Uuid topicId, bool isCopiedAgain)
     {
-        List<(IDisk, string)> strays = [];
         _lost.Remove((topicId, name.Partition));
         while (await Holder(name, topicId) is { } logDir)
         {
-            var stray = DirectoryNames.OfStray(name.ToString(), node.Shard.Random("ids").NextUuid());
+            var unique = node.Shard.Random("ids").NextUuid();
+            var stray = isCopiedAgain
+                ? DirectoryNames.OfReplaced(name.ToString(), unique)
+                : DirectoryNames.OfStray(name.ToString(), unique);
             if ((await logDir.Disk.Rename(name.ToString(), stray)).IsOk)
             {
-                strays.Add((logDir.Disk, stray));
+                if (isCopiedAgain)
+                {
+                    node.Repairs.OnReplaced(new(new(topicId, name.Partition), logDir.Disk.Name, stray));
+                }
                 node.Shard.Trace.EmitIfListening(new ReplicaSetAside(name, logDir.Disk.Name, stray));
             }
             else
@@ -130,7 +137,6 @@ internal sealed class ReplicaLocator(
                 logDir.Fail($"{logDir.Disk.Name}/{name} cannot be renamed");
             }
         }
-        return strays;
     }
 
     /// <summary>

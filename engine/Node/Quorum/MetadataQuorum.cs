@@ -157,6 +157,8 @@ internal sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
     /// </summary>
     public IReadOnlyCollection<ReplicaProgress> Progress => _core.Progress;
 
+    internal bool IsRunning => !_isStopped && _log.Problem is null;
+
     /// <summary>True if this node leads, has reported that to the listener, and is not stopping.</summary>
     private bool CanAppend => !_isStopped
         && _log.Problem is null
@@ -243,8 +245,7 @@ internal sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
         IReadOnlyList<IMetadataRecord> records, Func<IMetadataRecord, short> versionOf)
     {
         var last = _core.Log.Snapshot;
-        var voters = _core.VotersAt(_committed.Delivered.End);
-        var snapshot = new MetadataSnapshot(_committed.Delivered, records, voters.IsDynamic ? voters : null);
+        var snapshot = SnapshotOf(records);
         if (_isTakingSnapshot || _isStopped || _committed.IsPaused || snapshot.Id.End <= last.End)
         {
             return false;
@@ -262,8 +263,46 @@ internal sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
         return isTaken;
     }
 
+    /// <summary>
+    /// Reads the files that a start needs. Returns null if they are sound, or no longer used.
+    /// </summary>
+    internal async EngineTask<MetadataDamage?> FindDamage() =>
+        IsRunning && await _snapshots.FindDamage(() => _core.Log.Snapshot) is { } damage && IsRunning
+            ? damage
+            : null;
+
+    /// <summary>
+    /// Like <see cref="TakeSnapshot(IReadOnlyList{IMetadataRecord})"/>, but also writes a snapshot that has
+    /// nothing new. It then ends the active segment, and deletes all files that the snapshot makes needless.
+    /// </summary>
+    internal async EngineTask<bool> ReplaceLog(
+        IReadOnlyList<IMetadataRecord> records, Func<IMetadataRecord, short> versionOf)
+    {
+        var snapshot = SnapshotOf(records);
+        if (!IsRunning || _isTakingSnapshot || _committed.IsPaused || snapshot.Id.End == Offset.Zero
+            || !await (snapshot.Id == _core.Log.Snapshot
+                ? _snapshots.Write(snapshot, versionOf)
+                : TakeSnapshot(records, versionOf))
+            || !IsRunning || !await _log.Roll() || _core.Log is { IsReplaced: true }
+            || _core.Log.Snapshot != snapshot.Id)
+        {
+            return false;
+        }
+        Do(static core => core.TrimToSnapshot());
+        if (!IsRunning || _core.Log.Start != snapshot.Id.End)
+        {
+            return false;
+        }
+        _shard.Trace.Mark("quorum-log-replaced");
+        await _snapshots.DeleteBelow(snapshot.Id.End);
+        return true;
+    }
+
+    internal async EngineTask<bool> RewriteBootstrap() => IsRunning
+        && await _snapshots.WriteBootstrap(new(default, BootstrapRecords, null), _settings.VersionOf);
+
     /// <summary>Has the action called when this leader cannot read what another replica fetches.</summary>
-    internal void WhenDamaged(Action action) => _effects.DamageFound = action;
+    internal void WhenDamaged(Action action) => _effects.DamageFound += action;
 
     internal void Resign() => Do(core => core.Resign(_shard.Now));
 
@@ -334,6 +373,12 @@ internal sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
     {
         _appends.OnEpochLost(Offset.Zero);
         _listener.OnFailed(log.OfflineReason!);
+    }
+
+    private MetadataSnapshot SnapshotOf(IReadOnlyList<IMetadataRecord> records)
+    {
+        var voters = _core.VotersAt(_committed.Delivered.End);
+        return new(_committed.Delivered, records, voters.IsDynamic ? voters : null);
     }
 
     private async EngineTask TakePartAfter(SettingsGuard guard)

@@ -58,6 +58,8 @@ internal sealed class QuorumOpening
             return (null, problem);
         }
         shard.Trace.Emit(new QuorumLogSetAside(problem!));
+        logDir.Repairs.Add(
+            RepairKinds.Metadata, $"{problem!.Split("; ")[0]}, so the metadata is fetched again");
         return await new QuorumOpening(shard, logDir, settings).Open(listener);
     }
 

@@ -10,7 +10,8 @@ namespace Testbed.Node.Repairs;
 /// <remarks>
 /// Equal digests settle a piece. Otherwise the other replica's records are fetched, because compaction may
 /// explain the difference (<see cref="RecordDifferences"/>). The explanation can lie beyond the compared
-/// offsets, so the search for it goes on as far as either replica may have compacted.
+/// offsets, so the search for it goes on as far as either replica may have compacted. It begins at the
+/// higher of the two log start offsets, and <see cref="StartVote"/> judges the records below.
 /// </remarks>
 internal sealed class PeerComparison(NodeContext node, Partition partition, PeerLog peer)
 {
@@ -21,7 +22,8 @@ internal sealed class PeerComparison(NodeContext node, Partition partition, Peer
 
     private readonly RecordDifferences _differences = new();
 
-    public PeerLog Peer => peer;
+    /// <summary>Whether the pieces so far are equal, whatever the later ones have.</summary>
+    public bool IsSettled => _differences.IsEmpty;
 
     /// <summary>The first offset that differs; valid after <see cref="Finish"/>.</summary>
     public Offset? Difference => _differences.First;

@@ -33,6 +33,9 @@ internal sealed class PeerLog(NodeContext node, Partition partition, int broker,
     /// <summary>The high watermark of the last response.</summary>
     public Offset End { get; private set; }
 
+    /// <summary>Whether the last request was served, or refused only because of its offset.</summary>
+    public bool HasAnswered { get; private set; }
+
     /// <summary>Returns null if the read fails, or the offset is not committed there.</summary>
     public async EngineTask<ReadOnlyMemory<byte>?> Read(Offset from)
     {
@@ -61,6 +64,7 @@ internal sealed class PeerLog(NodeContext node, Partition partition, int broker,
 
     private async EngineTask<FetchResponsePartitionData?> Fetch(FetchRequestPartition wanted)
     {
+        HasAnswered = false;
         if (node.Image.Broker(new NodeId(broker)) is not { IsFenced: false } known
             || known.AddressAt(node.Settings.Security.InterBrokerName) is not { } address)
         {
@@ -71,7 +75,9 @@ internal sealed class PeerLog(NodeContext node, Partition partition, int broker,
         var outcome = await _connection.Send<FetchResponse>(
             new FetchRequest { Topics = [new() { TopicId = partition.TopicId, Partitions = [wanted] }] },
             new RequestOptions(TimeoutMs, ReplicaFetcher.FirstVersionWithTopicIds));
-        if (outcome.Response is not { Responses: [{ Partitions: [{ ErrorCode: ErrorCode.None } part] }] })
+        var part = outcome.Response is { Responses: [{ Partitions: [var only] }] } ? only : null;
+        HasAnswered = part?.ErrorCode is ErrorCode.None or ErrorCode.OffsetOutOfRange;
+        if (part is not { ErrorCode: ErrorCode.None })
         {
             return null;
         }

@@ -27,6 +27,8 @@ internal sealed class RecordDifferences
     /// <summary>Whether the records that both replicas have must be added too.</summary>
     public bool HasSuspects => _suspects.Count > 0;
 
+    public bool IsEmpty => _unequal is null && !HasSuspects;
+
     /// <summary>The first offset that differs, if no later record explains it.</summary>
     public Offset? First => _unequal ?? _suspects.Values
         .Where(it =>

@@ -7,40 +7,26 @@ using Testbed.Node.Serving;
 
 namespace Testbed.Node.Repairs;
 
-/// <summary>
-/// Gives up a replica that cannot be repaired in place, so that its whole log is copied again. Its files stay
-/// under another name until the new copy is in sync.
-/// </summary>
+/// <summary>Finds out whether a replica may be given up, so that its whole log is copied again.</summary>
 /// <remarks>
-/// A replica begins anew only when the leader has read its own log without damage, because the leader may
-/// need this copy. It also waits while a loss is reported, while min.insync.replicas needs it, or while the
-/// disk has less room than twice its size.
+/// The leader must have read its own log without damage, because it may need this copy. The replica also
+/// waits while a loss is reported, while min.insync.replicas needs it, or while the disk has less room than
+/// twice its size.
 /// </remarks>
-internal sealed class ReplicaRenewal(NodeContext node, Partition partition)
+internal sealed class ReplicaRenewal(NodeContext node)
 {
-    private readonly PartitionLog _log = partition.Log;
+    private const int DigestBytes = 8 * PeerLog.ReadBytes;
 
-    /// <summary>Returns false if that is not safe now.</summary>
-    public async EngineTask<bool> TryBegin()
-    {
-        if (Allowing() is not { } image || !await HasRoom() || !await IsLeaderSound(image)
-            || Allowing()?.LeaderEpoch != image.LeaderEpoch)
-        {
-            return false;
-        }
-        partition.MayBeCopiedAgain = true;
-        if (!_log.IsOffline)
-        {
-            _log.LogDir.FailLog(_log, "it is damaged or differs from the others, and is copied again");
-        }
-        return true;
-    }
+    /// <summary>Other replicas get their turn after this many digests.</summary>
+    private const int DigestsPerStep = 8;
+
+    private readonly ByteRateLimiter _rate = new(Scrubber.UrgentBytesPerSecond, node.Shard.Now);
 
     /// <summary>Returns the partition's state if it can do without this replica.</summary>
-    private PartitionImage? Allowing()
+    public PartitionImage? Allowing(Partition partition)
     {
         var self = node.Settings.NodeId.Value;
-        return partition is { IsRemoved: false, IsLocked: false } && partition.Log == _log
+        return partition is { IsRemoved: false, IsLocked: false, Log.LogDir.IsOffline: false }
             && node.ImageOf(partition) is { Loss: null, Leader.Value: >= 0 } image
             && image.Leader.Value != self
             && (!image.Isr.Contains(self) || image.Isr.Count > partition.Settings.MinInSyncReplicas)
@@ -48,21 +34,32 @@ internal sealed class ReplicaRenewal(NodeContext node, Partition partition)
                 : null;
     }
 
-    private async EngineTask<bool> HasRoom() =>
-        (await _log.Disk.Space()).UsableBytes is var usable && (usable < 0 || usable > 2 * _log.SizeBytes);
-
-    /// <summary>A damaged leader may need this replica's other records for its own repair.</summary>
-    private async EngineTask<bool> IsLeaderSound(PartitionImage image)
+    /// <summary>
+    /// Lets the leader read the next part of its log. Returns null if the replica must stay.
+    /// </summary>
+    public async EngineTask<LeaderReading?> ReadLeader(Partition partition, LeaderReading? before)
     {
-        var leader = new PeerLog(node, partition, image.Leader.Value, image.LeaderEpoch);
-        var isSound = await leader.Digest(Offset.Zero, Offset.Zero, 0) is { End.Value: >= 0 };
-        for (var (from, end) = (leader.Start, leader.End); isSound && from < end;)
+        if (Allowing(partition) is not { } image
+            || image.LeaderEpoch != (before?.Epoch ?? image.LeaderEpoch)
+            || !await HasRoom(partition.Log))
         {
-            var digest = await leader.Digest(from, end, 8 * PeerLog.ReadBytes);
-            isSound = digest?.End > from;
-            from = digest?.End ?? from;
+            return null;
+        }
+        var leader = new PeerLog(node, partition, image.Leader.Value, image.LeaderEpoch);
+        var read = before ?? (await leader.Digest(Offset.Zero, Offset.Zero, 0) is { End.Value: >= 0 }
+            ? new LeaderReading(image.LeaderEpoch, leader.Start, leader.End)
+            : null);
+        for (var i = 0; i < DigestsPerStep && read is { IsComplete: false } sound; i++)
+        {
+            await node.Shard.Delay(_rate.PauseMs(node.Shard.Now));
+            var digest = await leader.Digest(sound.SoundEnd, sound.End, DigestBytes);
+            read = digest?.End > sound.SoundEnd ? sound with { SoundEnd = digest.Value.End } : null;
+            _rate.Spend(read is { IsComplete: false } ? DigestBytes : 0);
         }
         leader.Close();
-        return isSound;
+        return read;
     }
+
+    private static async EngineTask<bool> HasRoom(PartitionLog log) =>
+        (await log.Disk.Space()).UsableBytes is var usable && (usable < 0 || usable > 2 * log.SizeBytes);
 }

@@ -10,48 +10,40 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Repairs;
 
-/// <summary>
-/// Repairs the damaged replicas, one at a time: in place if another replica's batches fit, and otherwise by a
-/// new copy. The heartbeats name them until then, so that other replicas lead.
-/// </summary>
+/// <summary>Tells <see cref="RepairCore"/> of damage, and runs the steps that it asks for.</summary>
 internal sealed class ReplicaRepairs(NodeContext node, PartitionLifecycle partitions, Action sendHeartbeat)
     : ILogDirectoryListener
 {
-    /// <summary>For this time, readers get an error after which they try again.</summary>
-    private const long PatienceMs = 10_000;
-
-    private const long RetryMsMin = 1_000;
-    private const long RetryMsMax = 60_000;
-
-    private readonly List<Partition> _damaged = [];
-    private readonly List<Partition> _outvoted = [];
-    private readonly DoublingPause _pause = new(RetryMsMin, RetryMsMax);
+    private readonly RepairCore _core = node.Repairs;
     private readonly WaitList _news = new(node.Shard);
+    private readonly ReplicaRenewal _renewal = new(node);
     private bool _isRunning;
 
     /// <summary>Begins with the logs that recovery has refused.</summary>
     public void Start() => node.Partitions.All.Where(static it => it.Log.IsDamaged).ToList().ForEach(Add);
 
-    public void AddTo(BrokerHeartbeatRequest request) => request.DamagedLogs = _damaged.ConvertAll(
-        static it => new BrokerHeartbeatRequestDamagedLog
+    public void AddTo(BrokerHeartbeatRequest request) => request.DamagedLogs =
+    [
+        .. _core.Damaged.Select(static it => new BrokerHeartbeatRequestDamagedLog
         {
-            TopicId = it.TopicId,
-            PartitionIndex = it.Name.Partition,
-        });
+            TopicId = it.Topic,
+            PartitionIndex = it.Index,
+        }),
+    ];
 
     /// <summary>Whether the replica has no known damage, and is not being copied again.</summary>
     public bool IsSound(TopicPartition name) =>
-        node.Find(name.Topic, name.Partition) is { Log.IsOffline: false, SetAside: [] } partition
-        && !_damaged.Contains(partition) && DamagedSegments(partition) is [];
+        node.Find(name.Topic, name.Partition) is { Log.IsOffline: false } partition
+        && _core.IsSound(partition.Id) && DamagedSegments(partition) is [];
 
-    /// <summary>Called if a majority of the replicas has another record than this one.</summary>
-    public void OnOutvoted(Partition partition)
+    /// <inheritdoc cref="RepairCore.OnVote"/>
+    public void OnVote(Partition partition, bool isLost)
     {
-        if (!_outvoted.Contains(partition))
+        if (isLost)
         {
-            _outvoted.Add(partition);
             Add(partition);
         }
+        _core.OnVote(partition.Id, isLost);
     }
 
     void ILogDirectoryListener.OnFailed(LogDirectory directory)
@@ -73,82 +65,98 @@ internal sealed class ReplicaRepairs(NodeContext node, PartitionLifecycle partit
 
     private void Add(Partition? partition)
     {
-        if (partition is null || _damaged.Contains(partition) || PeersOf(partition) is [])
+        if (partition is null || !HasPeers(partition) || !_core.OnDamaged(partition.Id, node.Shard.Now))
         {
             return;
         }
-        _damaged.Add(partition);
-        partition.RepairDue = node.Shard.Now.PlusMs(PatienceMs);
         sendHeartbeat();
-        _pause.Reset();
         _news.WakeAll();
         if (!_isRunning)
         {
             _isRunning = true;
-            _ = Run();
+            _ = Run(RepairStage.Damaged, RepairInPlace);
+            _ = Run(RepairStage.NeedsCopy, ReadLeader);
         }
     }
+
+    private bool HasPeers(Partition partition) => !partition.IsRemoved && PeersOf(partition) is [_, ..];
 
     private List<PeerLog> PeersOf(Partition partition) => node.ImageOf(partition) is { } image
         ? [.. image.Isr.Union(image.Replicas).Where(id => id != node.Settings.NodeId.Value)
             .Select(id => new PeerLog(node, partition, id, LeaderEpoch.None))]
         : [];
 
-    private async EngineTask Run()
+    private Partition? Find(RepairCase step) => node.Partitions.Find(step.Replica.Topic, step.Replica.Index);
+
+    private async EngineTask Run(RepairStage stage, Func<RepairCase, EngineTask> carryOut)
     {
-        await node.Shard.Delay(0);    // the reader that has found the damage goes on first
-        while (_damaged.Count > 0)
+        while (true)
         {
-            foreach (var partition in _damaged.ToList())
+            await node.Shard.Delay(0);    // the reader that has found the damage goes on first
+            if (_core.BeginStep(stage, node.Shard.Now) is { } step)
             {
-                if (await Repair(partition))
-                {
-                    _damaged.Remove(partition);
-                    _outvoted.Remove(partition);
-                    sendHeartbeat();
-                }
+                await carryOut(step);
+                _news.WakeAll();
             }
-            if (_damaged.Count > 0)
+            else
             {
-                await _news.Wait(node.Shard.Now.PlusMs(_pause.NextMs()));
+                await _news.Wait(_core.DueAt(stage));
             }
         }
-        _isRunning = false;
     }
 
-    /// <summary>Returns true if nothing is left to do.</summary>
-    private async EngineTask<bool> Repair(Partition partition)
+    private async EngineTask RepairInPlace(RepairCase step)
     {
-        var needsCopy = await RepairInPlace(partition)
-            || partition.Log.IsDamaged || _outvoted.Contains(partition);
-        if (!needsCopy || partition.IsRemoved || partition.Log.LogDir.IsOffline)
+        var partition = Find(step);
+        var needsNewFiles = partition is not null && await RepairSegments(partition, step);
+        var outcome = partition is null or { IsRemoved: true } or { Log.LogDir.IsOffline: true }
+                ? RepairOutcome.Gone
+            : needsNewFiles || partition.Log.IsDamaged ? RepairOutcome.NeedsNewFiles
+            : DamagedSegments(partition) is [] ? RepairOutcome.Sound
+            : RepairOutcome.StillDamaged;
+        _core.OnRepairEnded(step, outcome, node.Shard.Now);
+        if (outcome is RepairOutcome.Sound or RepairOutcome.Gone)
         {
-            return DamagedSegments(partition) is [];
+            sendHeartbeat();
         }
-        if (!await new ReplicaRenewal(node, partition).TryBegin())
-        {
-            return false;
-        }
-        partitions.OnChanged([partition.TopicId]);
-        return true;
     }
 
     /// <summary>Returns true if only a new copy can help.</summary>
-    private async EngineTask<bool> RepairInPlace(Partition partition)
+    private async EngineTask<bool> RepairSegments(Partition partition, RepairCase step)
     {
-        var (log, peers, needsCopy) = (partition.Log, PeersOf(partition), false);
-        var sources =
-            peers.ConvertAll<BatchSource>(static peer => async from => await peer.Read(from) ?? default);
+        var (log, peers, needsNewFiles) = (partition.Log, PeersOf(partition), false);
+        var sources = peers.ConvertAll<BatchSource>(static peer => peer.Read);
         foreach (var segment in DamagedSegments(partition))
         {
             if (log.IsUsable && !segment.IsRetired)
             {
                 var repair = new SegmentRepair(node.Shard, log, segment);
-                partition.RepairCount += await repair.Run(sources) ? 1 : 0;
-                needsCopy |= repair.NeedsNewFiles;
+                if (await repair.Run(sources))
+                {
+                    _core.OnSegmentRepaired(step);
+                }
+                needsNewFiles |= repair.NeedsNewFiles;
             }
         }
         peers.ForEach(static it => it.Close());
-        return needsCopy;
+        return needsNewFiles;
+    }
+
+    private async EngineTask ReadLeader(RepairCase step)
+    {
+        var partition = Find(step);
+        var log = partition?.Log;
+        var read = partition is null ? null : await _renewal.ReadLeader(partition, step.Leader);
+        var isAllowed = read is { Epoch: var epoch } && partition!.Log == log
+            && _renewal.Allowing(partition)?.LeaderEpoch == epoch;
+        if (_core.OnLeaderRead(step, isAllowed ? read : null, node.Shard.Now))
+        {
+            if (!log!.IsOffline)
+            {
+                log.LogDir.FailLog(log, "it is damaged or differs from the others, and is copied again");
+            }
+            partitions.OnChanged([partition!.TopicId]);
+            sendHeartbeat();
+        }
     }
 }

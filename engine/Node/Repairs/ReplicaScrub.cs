@@ -1,4 +1,3 @@
-using System;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
@@ -19,20 +18,20 @@ internal sealed class ReplicaScrub(NodeContext node, Partition partition, Replic
     private PeerComparison? _comparison;    // null without a peer, and after a failure
     private string? _damage;
 
-    /// <param name="pace">Is told the bytes of each piece, and returns false to stop.</param>
-    /// <returns>Null if the replica is sound, and equal to the other.</returns>
-    public async EngineTask<ScrubFinding?> Run(Func<int, EngineTask<bool>> pace)
+    /// <summary>Returns null if the replica is sound from that offset on, and equal to the other.</summary>
+    public async EngineTask<ScrubFinding?> Run(Offset from, ScrubPace pace)
     {
         var image = node.ImageOf(partition);
         var peer = image is null ? null : NextInSync(image);
         _comparison = peer is null ? null : new(node, partition, peer);
-        var end = await Read(pace);
+        var end = await Read(from, pace);
         await FindMissingFiles();
         var isCompared = end is not null && _comparison is not null && await _comparison.Finish(end.Value);
         peer?.Close();
         var difference = isCompared && _comparison!.Difference is { } offset
-            ? await disputes.Open(partition, offset)
-            : null;
+            ? await disputes.Open(partition, new RecordVote(node, partition, offset).Ask)
+            : end is null ? null
+            : await disputes.Open(partition, new StartVote(node, partition).Ask);
         return _log.OfflineReason is { } reason ? new(
             partition.Name, $"it is offline: {reason}", IsFlaw: true)
             : (_damage ?? difference) is { } flaw ? new(partition.Name, flaw, IsFlaw: true)
@@ -73,19 +72,19 @@ internal sealed class ReplicaScrub(NodeContext node, Partition partition, Replic
     }
 
     /// <summary>Returns the offset up to which it has read; null if it was interrupted.</summary>
-    private async EngineTask<Offset?> Read(Func<int, EngineTask<bool>> pace)
+    private async EngineTask<Offset?> Read(Offset from, ScrubPace pace)
     {
         foreach (var segment in _log.Store.Segments)
         {
             segment.Checked.Forget();
         }
-        var (from, end) = (Offset.Zero, partition.HighWatermark);
+        var (resumeAt, end) = (from, partition.HighWatermark);
         while (_log.IsUsable && !partition.IsLocked)
         {
             (from, end) = (Offset.Max(from, _log.StartOffset), Offset.Min(end, partition.HighWatermark));
             if (from >= end)
             {
-                return from;
+                return Offset.Min(from, partition.HighWatermark);
             }
             var digest = await BatchDigest.Read(node.Shard, _log, from, end, PeerLog.ReadBytes);
             var next = digest.End;
@@ -100,7 +99,8 @@ internal sealed class ReplicaScrub(NodeContext node, Partition partition, Replic
                 _comparison = null;
             }
             from = next;
-            if (!await pace(digest.SizeBytes))
+            resumeAt = _damage is null && _comparison?.IsSettled != false ? from : resumeAt;
+            if (!await pace(digest.SizeBytes, resumeAt))
             {
                 break;
             }
@@ -117,4 +117,7 @@ internal sealed record ScrubFinding(TopicPartition Partition, string Words, bool
 {
     /// <summary>True if all committed records were read without damage, and only not compared.</summary>
     public bool IsReadable { get; init; }
+
+    /// <summary>True if it concerns records in the object store, which no replica repairs.</summary>
+    public bool IsRemote { get; init; }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Node.Replication;
 using Testbed.Node.Serving;
 using Testbed.Wire.Messages;
@@ -41,6 +42,7 @@ internal sealed class ScrubJobs(
             CheckedBytes = job.CheckedBytes,
             IsDone = job.IsDone,
             Findings = job.Findings.ConvertAll(Describe),
+            Tiers = job.IsDone ? job.Tiers : [],
         };
     }
 
@@ -48,8 +50,8 @@ internal sealed class ScrubJobs(
     {
         var name = finding.Partition;
         var isOver = repairs.IsSound(name) && !disputes.IsOpen(name);
-        var hasOthers =
-            node.Image.Topic(name.Topic)?.Partitions.ElementAtOrDefault(name.Partition)?.Replicas.Count > 1;
+        var image = node.Image.Topic(name.Topic)?.Partitions.ElementAtOrDefault(name.Partition);
+        var hasOthers = !finding.IsRemote && image?.Replicas.Count > 1;
         return new()
         {
             Topic = name.Topic,
@@ -67,7 +69,12 @@ internal sealed class ScrubJobs(
     {
         var replicas = node.Partitions.All.Where(it => it.Name.Topic == (request.Topic ?? it.Name.Topic)
             && (request.SharedWith < 0 || node.ImageOf(it)?.Replicas.Contains(request.SharedWith) == true));
-        var job = new Job(request.Id, [.. replicas]) { AskedAt = node.Shard.Now };
+
+        // The question whether a broker's disk is still needed does not concern the object store.
+        var job = new Job(request.Id, [.. replicas], readsStore: request.SharedWith < 0);
+        job.TotalBytes = job.Replicas.Sum(
+            it => it.Log.SizeBytes + (job.ReadsStore ? node.Tiers.Of(it)?.Served?.SizeBytes ?? 0 : 0));
+        job.AskedAt = node.Shard.Now;
         _jobs.Add(job);
         _ = Run(job, long.Max(0, request.BytesPerSecond));
         return job;
@@ -75,24 +82,33 @@ internal sealed class ScrubJobs(
 
     private async EngineTask Run(Job job, long bytesPerSecond)
     {
+        var pace = scrubber.Pace(bytesPerSecond, (bytes, _) =>
+        {
+            job.CheckedBytes += bytes;
+            return !IsAbandoned(job);
+        });
         foreach (var partition in job.Replicas.TakeWhile(_ => !IsAbandoned(job) && !scrubber.IsStopped))
         {
-            if (await Scrub(job, partition, bytesPerSecond) is { } finding)
+            if (await Scrub(job, partition, pace) is { } finding)
             {
                 job.Findings.Add(finding);
+            }
+            if (job.ReadsStore && node.Tiers.IsTiered(partition))
+            {
+                await ScrubRemote(job, partition, pace);
             }
         }
         job.IsDone = true;
     }
 
     /// <summary>Repeats an interrupted comparison, because repairs change the leader and the ISR.</summary>
-    private async EngineTask<ScrubFinding?> Scrub(Job job, Partition partition, long bytesPerSecond)
+    private async EngineTask<ScrubFinding?> Scrub(Job job, Partition partition, ScrubPace pace)
     {
         var before = job.CheckedBytes;
         for (var attempt = 1; ; attempt++)
         {
             var epoch = node.ImageOf(partition)?.PartitionEpoch;
-            var finding = await scrubber.Scrub(partition, bytesPerSecond, Count);
+            var finding = await new ReplicaScrub(node, partition, disputes).Run(Offset.Zero, pace);
             if (finding is not { IsFlaw: false } || attempt == AttemptsMax || IsAbandoned(job)
                 || node.ImageOf(partition)?.PartitionEpoch == epoch)
             {
@@ -100,21 +116,34 @@ internal sealed class ScrubJobs(
             }
             job.CheckedBytes = before;
         }
+    }
 
-        bool Count(int bytes)
+    private async EngineTask ScrubRemote(Job job, Partition partition, ScrubPace pace)
+    {
+        var (name, leader) = (partition.Name, node.Tiers.Of(partition));
+        job.Tiers.Add(
+            new() { Topic = name.Topic, PartitionIndex = name.Partition, IsLeader = leader is not null });
+        if (leader is not null && await leader.Scrub.Run(Offset.Zero, pace) is { } obstacle)
         {
-            job.CheckedBytes += bytes;
-            return !IsAbandoned(job);
+            job.Findings.Add(new(name, $"its remote records are not all read: {obstacle}", IsFlaw: false));
+        }
+        if (leader?.Scrub.Damage is { } damage)
+        {
+            job.Findings.Add(new(name, $"the object {damage}", IsFlaw: true) { IsRemote = true });
         }
     }
 
-    private sealed class Job(Uuid id, List<Partition> replicas)
+    private sealed class Job(Uuid id, List<Partition> replicas, bool readsStore)
     {
         public Uuid Id => id;
 
         public List<Partition> Replicas => replicas;
 
-        public long TotalBytes { get; } = replicas.Sum(static it => it.Log.SizeBytes);
+        public bool ReadsStore => readsStore;
+
+        public long TotalBytes { get; set; }
+
+        public List<DescribeLogDirsResponseTier> Tiers { get; } = [];
 
         public List<ScrubFinding> Findings { get; } = [];
 

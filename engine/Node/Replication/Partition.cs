@@ -55,6 +55,8 @@ internal sealed class Partition : ILogListener
 
     public Uuid TopicId { get; }
 
+    internal ReplicaId Id => new(TopicId, Name.Partition);
+
     /// <summary>The replica's log. It is replaced when the replica moves to another log directory.</summary>
     public PartitionLog Log { get; private set; }
 
@@ -108,17 +110,6 @@ internal sealed class Partition : ILogListener
 
     /// <summary>True if the disk had no room for the records of the last response from a leader.</summary>
     internal bool HasRefusedCopies { get; set; }
-
-    /// <summary>Until this time, a repair or another leader may soon serve the damaged records.</summary>
-    internal Instant RepairDue { get; set; }
-
-    internal int RepairCount { get; set; }
-
-    /// <summary>True if the log is damaged, and the leader's is known to be sound.</summary>
-    internal bool MayBeCopiedAgain { get; set; }
-
-    /// <summary>The directories of the damaged log that this one replaces, until it is in sync.</summary>
-    internal List<(IDisk Disk, string Directory)> SetAside { get; init; } = [];
 
     /// <summary>True when this node leads and the ISR is large enough to commit records.</summary>
     public bool HasEnoughInSync => Leading?.HasEnoughInSync(Terms) ?? false;

@@ -18,6 +18,9 @@ namespace Testbed.Node.Serving;
 /// <summary>The state that all request handlers of a node share: settings, metadata and partitions.</summary>
 internal sealed class NodeContext
 {
+    /// <summary>A scrub or a stop waits this long for <see cref="CheckFiles"/>.</summary>
+    public const long FileCheckMaxMs = 15_000;
+
     private readonly Dictionary<string, TopicSettings> _topicSettings = new(StringComparer.Ordinal);
     private TopicSettings? _inherited;
     private BrokerValues? _values;
@@ -85,6 +88,15 @@ internal sealed class NodeContext
 
     internal StoppedTasks Tasks { get; } = new();
 
+    internal RepairCore Repairs { get; } = new();
+
+    /// <summary>
+    /// Checks the files that belong to no replica, and returns the parts that it has left out.
+    /// </summary>
+    internal Func<EngineTask<List<string>>>? CheckFiles { get; set; }
+
+    internal Func<IEnumerable<NodeTrouble>> FileTroubles { get; set; } = static () => [];
+
     internal RestartTrial Restart => field ??= new(this);
 
     /// <summary>Lists the troubles that only the node's host sees, such as those of keystores.</summary>
@@ -104,7 +116,7 @@ internal sealed class NodeContext
         .. ShareTroubles(), .. Security.FailedLogins.List(), .. OwnPasswords.Troubles(this),
         .. HangingTransactions.Of(this), .. FalseProtections.Of(this), .. RegistryTroubles(),
         .. NodeTrouble.OfSickness(Directories, Demotion()), .. State.Troubles(), .. NewProducers.Troubles(),
-        .. Bounds.Refusals.Troubles(),
+        .. Bounds.Refusals.Troubles(), .. FileTroubles(), .. NodeTrouble.OfRepairs(Directories, Shard.WallMs),
     ];
 
     /// <summary>The node-wide values and callbacks that the partitions use.</summary>

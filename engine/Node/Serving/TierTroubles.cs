@@ -88,7 +88,7 @@ internal static class TierTroubles
                 $"uploaded segments of {name} stay on disk: broker {broker} has not written to this store",
                 "Give all brokers the same store in remote.log.storage.url. A folder must be shared");
         }
-        if ((leader.Reads.Damage ?? leader.Upkeep.Damage) is { } damage)
+        if ((leader.Reads.Damage ?? leader.Upkeep.Damage ?? leader.Scrub.Damage) is { } damage)
         {
             yield return new(
                 NodeTrouble.ObjectDamaged,

@@ -56,6 +56,7 @@ internal sealed class TierLeader
         Ledger = new PartitionLedger(context, this);
         Reads = new TierReads(this, context.Store);
         Upkeep = new TierUpkeep(context, this);
+        Scrub = new TierScrub(this);
     }
 
     public Partition Partition { get; }
@@ -82,6 +83,8 @@ internal sealed class TierLeader
     public TierReads Reads { get; }
 
     public TierUpkeep Upkeep { get; }
+
+    public TierScrub Scrub { get; }
 
     /// <summary>The manifest with all changes. Null until the last leader's manifest is read.</summary>
     public TierManifest? Wanted { get; private set; }

@@ -61,6 +61,7 @@ internal sealed class TierUpkeep(TierContext context, TierLeader leader)
         }
         await DeleteLocal();
         await DeleteRemote();
+        await leader.Scrub.CheckAgain();
         return hasMore;
     }
 

@@ -10,7 +10,7 @@ using Testbed.Runner.Commands.Terminal;
 
 namespace Testbed.Runner.Commands.Cluster;
 
-/// <summary>`testbed scrub`: lets brokers search their replicas for damage and differences now.</summary>
+/// <summary>`testbed scrub`: lets the nodes search their data for damage and differences now.</summary>
 internal sealed class ScrubCommand
 {
     private const long DefaultBytesPerSecond = 100_000_000;
@@ -42,7 +42,9 @@ internal sealed class ScrubCommand
     public static Command Build(Output output)
     {
         var flags = new ScrubCommand();
-        var command = new Command("scrub", "Checks and compares the replicas now, and repairs what it finds.")
+        var command = new Command(
+            "scrub",
+            "Checks the replicas, the metadata log and the object store now, and repairs what it can.")
         {
             flags._topic, flags._broker, flags._throttle, flags._json,
         };
@@ -62,27 +64,45 @@ internal sealed class ScrubCommand
             ? "Waiting for repairs"
             : $"Checked {scrub.CheckedBytes / 1e6:F0} of {scrub.TotalBytes / 1e6:F0} MB");
         var reports = await running;
-        var openCount = reports.Count(static it => !it.IsRepaired);
+        var openCount = reports.Count(static it => it.IsOpen);
         if (parsed.GetValue(_json))
         {
-            var findings = reports.Select(static it => new
+            output.PrintJson(new
             {
-                it.Broker, it.Partition?.Topic, it.Partition?.Partition, Finding = it.Words,
-                Repaired = it.IsRepaired,
+                Replicas = scrub.ReplicaCount,
+                Bytes = scrub.CheckedBytes,
+                Findings = reports.Where(static it => !it.IsLeftOut).Select(JsonOf),
+                LeftOut = reports.Where(static it => it.IsLeftOut).Select(JsonOf),
             });
-            output.PrintJson(
-                new { Replicas = scrub.ReplicaCount, Bytes = scrub.CheckedBytes, Findings = findings });
         }
         else
         {
-            reports.ForEach(it => output.WriteLine(
-                $"{(it.IsRepaired ? "repaired" : "open")}: "
-                    + $"{(it.Partition is { } name ? $"{name}, checked by " : "")}broker {it.Broker}: "
-                    + $"{it.Words}"));
+            reports.ForEach(it => output.WriteLine(LineOf(it)));
             output.WriteLine($"Checked {scrub.CheckedBytes / 1e6:F1} MB in {scrub.ReplicaCount} replicas: "
-                + $"{reports.Count - openCount} repaired, {openCount} open."
+                + $"{reports.Count(static it => it.IsRepaired)} repaired, {openCount} open."
                 + (openCount > 0 ? " `testbed health` says what to do." : ""));
         }
         return openCount == 0 ? ExitCode.Ok : ExitCode.Failed;
+    }
+
+    private static object JsonOf(ScrubReport it) => new
+    {
+        Broker = it.Broker == ScrubReport.NoNode ? default(int?) : it.Broker,
+        it.Partition?.Topic,
+        it.Partition?.Partition,
+        Finding = it.Words,
+        Repaired = it.IsRepaired,
+    };
+
+    private static string LineOf(ScrubReport it)
+    {
+        var subject = it switch
+        {
+            { Broker: ScrubReport.NoNode } => it.Partition?.ToString() ?? "the cluster",
+            { Partition: { } name, IsOfNode: true } => $"{name} on broker {it.Broker}",
+            { Partition: { } name } => $"{name}, checked by broker {it.Broker}",
+            _ => $"{(it.IsOfNode ? "node" : "broker")} {it.Broker}",
+        };
+        return $"{(it.IsRepaired ? "repaired" : it.IsLeftOut ? "left out" : "open")}: {subject}: {it.Words}";
     }
 }

@@ -24,7 +24,7 @@ internal readonly record struct LogFileName(string Name, LogFileKind Kind, Offse
     private static readonly string[] TextNames =
     [
         "partition.metadata", "quorum-state", "meta.properties", ".kafka_cleanshutdown", ".tiered-storage",
-        ".tiered-origin",
+        ".tiered-origin", ".repairs", ".scrub-position",
     ];
 
     /// <summary>The 20 offset digits of the name, which all files of a segment share.</summary>

@@ -198,6 +198,7 @@ internal sealed class ConsoleLog(NodeLog log) : ITraceListener
                 + $"{it.File} are from another replica. Check the disk.",
             ReplicaSetAside it => $"{Name(it.Partition)} begins anew here, and its old files are in "
                 + $"{it.LogDirectory}/{it.Directory}. Check the disk.",
+            DamageHealed it => $"{it.Words}. Check the disk.",
             ReplicasDiffer it => $"{it.Words}. `testbed health` says what to do.",
             QuorumLogSetAside it =>
                 $"the metadata log is fetched again from the other controllers: {it.Reason}. "

@@ -4,6 +4,7 @@ using System.Diagnostics.Metrics;
 using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Net;
 using Testbed.Node;
 using Testbed.Node.Controller;
@@ -192,6 +193,13 @@ internal sealed class NodeMeters
             it.Disks.Count(static one => one.OfflineReason is not null));
         Disks("testbed.disk.total.bytes", "The size of a log directory's disk.", static it => it.TotalBytes);
         Disks("testbed.disk.usable.bytes", "Free space on that disk.", static it => it.UsableBytes);
+        Meter.CreateObservableCounter(
+            "testbed.repairs",
+            () => from directory in Current()?.Status.Directories ?? []
+                from kind in RepairKinds.All
+                let count = directory.Repairs.FirstOrDefault(it => it.Key == kind).Value
+                select Of(count, ("directory", directory.Path), ("kind", kind)),
+            description: "Repairs in a log directory since it was formatted.");
         Gauge("process.resident.memory.bytes", "Resident memory.", static _ => Environment.WorkingSet);
         Gauge("process.open.fds", "Open file descriptors.", static _ => ProcessDescriptors.Count());
         Gauge("process.max.fds", "The limit of file descriptors.", static _ => ProcessDescriptors.Max);

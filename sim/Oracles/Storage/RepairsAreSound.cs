@@ -7,7 +7,8 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Checks that a repair writes only valid batches (promise L2), and that replicas are found to differ only
-/// after damage (promise L5).
+/// after damage (promise L5). Log start offsets may differ without damage, as after a DeleteRecords that has
+/// timed out.
 /// </summary>
 internal sealed class RepairsAreSound : IOracle
 {
@@ -20,7 +21,7 @@ internal sealed class RepairsAreSound : IOracle
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
-        if (happened is ReplicasDiffer difference
+        if (happened is ReplicasDiffer { Start: null } difference
             && world.Promises.Judges(
                 ReplicasAreAlike.PromiseId, world.Damage.ExcuseFor(difference.Partition)))
         {

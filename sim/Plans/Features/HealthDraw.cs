@@ -16,7 +16,7 @@ internal static class HealthDraw
         new("health-passed", 500), new("health-failed", 500), new("health-named-block", 500),
         new("store-rolled-back", 1_000), new("quorum-ended", 500),
         new("sickness-passed", 500), new("damage-repaired", 500), new("health-named-damage", 500),
-        new("replica-copied-again", 1_000),
+        new("replica-copied-again", 1_000), new("metadata-healed", 500), new("object-damage-reported", 1_000),
     ];
 
     public static Plan AddTo(Plan plan, Prng random)
@@ -34,6 +34,8 @@ internal static class HealthDraw
             DamagedNode = random.Chance(2, 3) ? Broker() : null,
             StoppedNode = random.Chance(1, 2) ? random.Shuffled(plan.Nodes)[0].Id : null,
             CrowdedNode = random.Chance(1, 3) ? random.Shuffled(plan.Nodes)[0].Id : null,
+            DamagedMetadataNode = random.Chance(1, 2) ? random.Shuffled(plan.Nodes)[0].Id : null,
+            StopsAfterDamage = random.Chance(1, 2),
         };
         return CanAsk(plan) ? plan with { Clients = [.. plan.Clients, watcher] } : plan;
 

@@ -18,8 +18,8 @@ namespace Testbed.Sim.Runs;
 /// <remarks>
 /// A health-watcher checks the health during the faults, and again when the cluster has recovered. If a
 /// disk's fault has stopped a task, it follows the advice once. This class then blocks the restart of one
-/// node, makes one broker sick, fills a disk, stops a node, and damages one batch. Finally it replaces the
-/// object store with an outdated copy, or stops all separate controllers.
+/// node, makes one broker sick, fills a disk, stops a node, and damages an object, a batch and a metadata
+/// log. Finally it replaces the object store with an outdated copy, or stops all separate controllers.
 /// </remarks>
 internal sealed class HealthTrials
 {
@@ -77,12 +77,19 @@ internal sealed class HealthTrials
         }
         if (_plan.DamagedNode is { } damaged && MayGoOn(damaged))
         {
+            new ObjectTrial(_cluster, health.Client!, until).Run();
             if (!new RepairTrial(_cluster, health.Client!, until).Run(damaged))
             {
                 untilTrue(() => health.BeginWithDamaged(damaged));
                 World.Trace.Mark(new NodeId(damaged), "health-named-damage");
                 return;
             }
+            untilTrue(() => health.Begin(down: []));
+        }
+        if (_plan.DamagedMetadataNode is { } rotten && MayGoOn(rotten))
+        {
+            new MetadataTrial(_cluster, health.Client!, until)
+                .Run(rotten, _plan.StopsAfterDamage ? () => Restart(rotten) : null);
             untilTrue(() => health.Begin(down: []));
         }
         if (IsCopyOutdated())
@@ -96,6 +103,12 @@ internal sealed class HealthTrials
 
         bool MayGoOn(int id) => _stage.Members.Contains(id) && health.Client is not null
             && World.Violation is null && World.Now < until;
+    }
+
+    private void Restart(int node)
+    {
+        _stage.Machines.Kill(node);
+        _stage.Machines.Begin(NodeAction.Start, node, _stage.OnDisturbed);
     }
 
     private void CopyStore() => (_storeCopy, _copiedMarks) = (World.Store.Bucket.Copy(), LastMarks());

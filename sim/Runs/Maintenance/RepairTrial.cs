@@ -3,7 +3,6 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Maintenance.Health;
-using Testbed.Maintenance.Queries;
 using Testbed.Node.Controller;
 using Testbed.Node.Replication;
 using Testbed.Sim.Clusters;
@@ -20,7 +19,6 @@ namespace Testbed.Sim.Runs;
 internal sealed class RepairTrial(Cluster cluster, ClientContext client, Instant until)
 {
     public const string PromiseId = "V12";
-    private const long LimitMs = 90_000;
 
     private readonly Prng _random = cluster.World.Stream("repair-trial", 0);
 
@@ -53,15 +51,17 @@ internal sealed class RepairTrial(Cluster cluster, ClientContext client, Instant
                     twin, _random.Between(BatchHeader.CrcStart, twin.Header.SizeBytes - 1)));
             }
         }
-        var reports = Scrub(name.Topic, node).Concat(Scrub(name.Topic, broker: null)).ToList();
+        var (scrubs, countBefore) = (new TrialScrubs(World, client, until), RepairCount());
+        var reports = scrubs.Run(name.Topic, node).Concat(scrubs.Run(name.Topic, broker: null)).ToList();
         if (until == Instant.Never)
         {
-            Judge(replica, batch, reports, isAlone: others is []);
+            Judge(replica, batch, reports, isAlone: others is [], isCounted: RepairCount() > countBefore);
         }
         return others is not [] || !IsLive(batch, name);
     }
 
-    private void Judge(Partition replica, StoredPlace batch, List<ScrubReport> reports, bool isAlone)
+    private void Judge(
+        Partition replica, StoredPlace batch, List<ScrubReport> reports, bool isAlone, bool isCounted)
     {
         World.Promises.Count(PromiseId);
         var (name, node) = (replica.Name, batch.Disk.Node);
@@ -76,6 +76,7 @@ internal sealed class RepairTrial(Cluster cluster, ClientContext client, Instant
                 ? "a scrub does not report it"
                 : null
             : isWrong ? "it is not repaired"
+            : IsLive(batch, name) && !isCounted ? "its repair is not counted"
             : null;
         if (problem is not null)
         {
@@ -86,27 +87,15 @@ internal sealed class RepairTrial(Cluster cluster, ClientContext client, Instant
         World.Trace.Mark(node, isAlone ? "damage-reported" : "damage-repaired");
     }
 
+    private long RepairCount() => cluster.Machines.SelectMany(static it => it.Running?.Directories ?? [])
+        .Sum(static it => it.Repairs.Counts.Sum(static kind => kind.Value));
+
     private bool IsLive(StoredPlace batch, TopicPartition name) =>
         batch.Disk.Tree.Find(batch.Path) == batch.File
         && LogOf(batch.Disk.Node.Value, name)?.StartOffset <= batch.Header.Base;
 
     private PartitionLog? LogOf(int node, TopicPartition name) =>
         cluster.Machine(node).Running?.Partitions.Find(name.Topic, name.Partition)?.Log;
-
-    private List<ScrubReport> Scrub(string topic, int? broker)
-    {
-        List<ScrubReport>? reports = null;
-        client.Shard.Post(new ClosureWork(() => _ = Run()), 0);
-        var deadline = Instant.Min(World.Now.PlusMs(LimitMs), until);
-        if (!World.RunWhile(() => reports is null, deadline) && deadline < until)
-        {
-            World.Fail(new(PromiseId, $"a scrub of {topic} does not end"), client.Node);
-        }
-        return reports ?? [];
-
-        async EngineTask Run() =>
-            reports = await new ClusterScrub(topic, broker, 0).Run(new ClusterQueries(client.Cluster));
-    }
 
     private PartitionImage? ImageOf(Partition replica) =>
         cluster.NewestMetadata.Topic(replica.TopicId)?.Partitions[replica.Name.Partition];

@@ -2,6 +2,9 @@ using System;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Maintenance.Health;
+using Testbed.Maintenance.Queries;
+using Testbed.Node.Serving;
 using Testbed.Sim;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -84,6 +87,36 @@ public sealed class ReplicaRepairTests
 
         Assert.Equal(damaged, BytesOf(1));
         Assert.Equal(ErrorCode.CorruptMessage, Fetch(1, 5).ErrorCode);
+    }
+
+    [Fact]
+    public void A_scrub_of_one_broker_names_the_repair_that_it_has_caused_on_another()
+    {
+        Damage(1, 5, 500);
+        Wait(31_000);
+        var queries = new ClusterQueries(_bench.Cluster);
+
+        var reports = _bench.Run(() => new ClusterScrub(null, broker: 3, 0).Run(queries));
+
+        Assert.Equal(_sound, BytesOf(1));
+        Assert.Equal([(1, true)], reports.Select(static it => (it.Broker, it.IsRepaired)));
+        var check = _bench.Run(() => HealthCheck.Run(queries));
+        Assert.Empty(check.Problems);
+        Assert.True(Assert.Single(check.Warnings) is { Kind: NodeTrouble.Repaired, Node: 1 });
+    }
+
+    /// <summary>An earlier release's health check would take any trouble for a problem.</summary>
+    [Fact]
+    public void A_request_that_does_not_ask_for_repairs_gets_none()
+    {
+        Damage(1, 5, 500);
+        _bench.Until(() => _bench.Node(new NodeId(1)).Directories[0].Repairs.Latest is not null, 70_000);
+
+        var request = new DescribeLogDirsRequest { Topics = [], WantsTroubles = true };
+
+        Assert.Empty(
+            _bench.Ask<DescribeLogDirsResponse>(
+                new NodeId(1), ClusterBench.BrokerPort, request, 4)!.Troubles);
     }
 
     private SimDisk DiskOf(int node) => _bench.World.Node(new NodeId(node)).Disks[0];

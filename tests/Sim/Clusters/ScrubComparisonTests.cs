@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Maintenance.Health;
 using Testbed.Maintenance.Queries;
 using Testbed.Node.Serving;
@@ -48,6 +49,28 @@ public sealed class ScrubComparisonTests
         Assert.All(reports, static it => Assert.True(it.IsRepaired, it.Words));
         Assert.Contains(reports, static it => it.Words.Contains("brokers 1,3 and 2 differ"));
         Assert.Equal(SizeOf(new NodeId(1)), SizeOf(Hit));
+        Assert.Empty(Scrub());
+    }
+
+    /// <summary>The other replica's whole log is smaller than the rest of the damaged segment.</summary>
+    [Fact]
+    public void A_damaged_replica_is_copied_again_if_the_compacted_log_of_the_other_ends_first()
+    {
+        var topic = new NewTopic(Prices.Topic)
+        {
+            Assignment = [[1, 2]],
+            Configs = [new("cleanup.policy", "compact"), new("min.insync.replicas", "1")],
+        };
+        _bench.Run(() => _bench.Admin.CreateTopics([topic], 5_000));
+        _bench.Run(
+            () => _bench.Admin.AlterConfigs(
+                ConfigResourceKind.Broker, "1", [new("log.roll.ms", "1000")], 5_000));
+        Write(rounds: 3);
+        _bench.Until(() => SizeOf(new NodeId(1)) < SizeOf(Hit) * 2 / 3);
+        _bench.World.Node(Hit).Disks[0].FlipBit(SegmentOf(Hit, 0), 5_000);
+
+        Assert.Contains(Scrub(), static it => it is { Broker: 2, IsRepaired: true });
+
         Assert.Empty(Scrub());
     }
 
@@ -128,6 +151,46 @@ public sealed class ScrubComparisonTests
 
         Assert.Equal(SizeOf(new NodeId(1)), SizeOf(Hit));
     }
+
+    [Theory]
+    [InlineData("delete")]
+    [InlineData("compact")]
+    public void Followers_that_begin_above_their_leader_are_copied_again_one_at_a_time(string policy)
+    {
+        Create([1, 2, 3], policy: policy);
+        Write(rounds: 1);
+        LogOf(Hit).AdvanceStart(new Offset(20));
+        LogOf(new NodeId(3)).AdvanceStart(new Offset(25));
+
+        var reports = Scrub();
+
+        Assert.Contains(reports, static it => it.Words.Contains("begins at offset 20 on broker 2"));
+        _bench.Until(() =>
+        {
+            Assert.InRange(
+                _bench.Node(Hit).Metadata.Image.Topic(Prices.Topic)!.Partitions[0].Isr.Count, 2, 3);
+            return _bench.Ids.All(id => _bench.Node(id).Partitions.Find(Prices.Topic, 0)?.Log
+                is { StartOffset.Value: 0, EndOffset.Value: KeyCount });
+        });
+    }
+
+    [Theory]
+    [InlineData("retention.ms", "1000")]
+    [InlineData("retention.bytes", "10000")]
+    public void A_follower_whose_retention_is_ahead_raises_no_alarm(string name, string value)
+    {
+        Create([1, 2, 3], policy: "delete");
+        Write(rounds: 1);
+        _bench.Run(
+            () =>
+                _bench.Admin.AlterConfigs(ConfigResourceKind.Topic, Prices.Topic, [new(name, value)], 5_000));
+        _bench.World.RunForMs(1_000);
+        LogOf(Hit).AdvanceStart(new Offset(20));
+
+        Assert.Empty(Scrub());
+    }
+
+    private PartitionLog LogOf(NodeId node) => _bench.Node(node).Partitions.Find(Prices.Topic, 0)!.Log;
 
     private void Create(int[] replicas, string ratio = "1", string policy = "compact")
     {

@@ -212,6 +212,16 @@ internal sealed class RaftCore
         }
     }
 
+    /// <summary>Gives up all records below the latest snapshot, before their files are deleted.</summary>
+    public void TrimToSnapshot()
+    {
+        Invariant.Assert(!Log.IsReplaced);
+        if (Log.Snapshot.End > Log.Start)
+        {
+            Log.TrimTo(Log.Snapshot.End);
+        }
+    }
+
     /// <summary>
     /// Reports that a fetched snapshot is invalid. The replica fetches from its leader again.
     /// </summary>

@@ -30,6 +30,9 @@ internal sealed class QuorumLog
     /// <inheritdoc cref="PartitionLog.IsDamaged"/>
     public bool IsDamaged => _log.IsDamaged;
 
+    /// <summary>The partition's directory, for messages.</summary>
+    public string Place => $"{_log.Disk.Name}/{Directory}";
+
     public Offset Start => _log.StartOffset;
 
     public Offset End => _log.EndOffset;
@@ -153,6 +156,19 @@ internal sealed class QuorumLog
     /// </summary>
     public async EngineTask<IReadOnlyList<LogBatch>?> Read(Offset from, Offset bound) =>
         await _log.ReadCopy(from, bound, _readBytes) is { } bytes ? BatchBytes.TryRead(bytes) : null;
+
+    /// <inheritdoc cref="SegmentFileCheck.Run"/>
+    public EngineTask<string?> FindDamage(IShard shard) => new SegmentFileCheck(shard, _log).Run();
+
+    /// <summary>Ends the active segment, so that it can be deleted. Returns false on a disk error.</summary>
+    public async EngineTask<bool> Roll()
+    {
+        await _log.SegmentLock.Take();
+        var isRolled = _log.IsUsable
+            && (!_log.Store.HasActive || _log.Store.Active.SizeBytes == 0 || await _log.Roll());
+        _log.SegmentLock.End();
+        return isRolled;
+    }
 
     public EngineTask Close() => _log.Close();
 

@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Wire;
 
@@ -27,11 +28,9 @@ internal sealed class SnapshotKeeper(IShard shard, QuorumLog log, SnapshotStore 
     public async EngineTask<bool> Take(
         MetadataSnapshot snapshot, SnapshotId last, Func<IMetadataRecord, short> versionOf)
     {
-        var status = await store.Write(snapshot.Id, snapshot.Write(_batches, versionOf));
-        var isSuperseded = status == IoStatus.NotFound && log.Start >= snapshot.Id.End;
-        if (isSuperseded || !log.Check(status))
+        if (!await Write(snapshot, versionOf))
         {
-            return false;    // installing a newer snapshot may have deleted the partial file
+            return false;
         }
         var start = Retention is null
             ? last.End
@@ -39,10 +38,55 @@ internal sealed class SnapshotKeeper(IShard shard, QuorumLog log, SnapshotStore 
         if (start > log.Start)
         {
             Invariant.Assert(start < snapshot.Id.End);
-            await log.Trim(start, shard.WallMs);
-            await store.DeleteBelow(start);
+            await DeleteBelow(start);
         }
         return true;
+    }
+
+    /// <summary>Writes a snapshot, and replaces a file with the same id at once.</summary>
+    public async EngineTask<bool> Write(MetadataSnapshot snapshot, Func<IMetadataRecord, short> versionOf)
+    {
+        var status = await store.Write(snapshot.Id, snapshot.Write(_batches, versionOf));
+
+        // Installing a newer snapshot may have deleted the partial file.
+        var isSuperseded = status == IoStatus.NotFound && log.Start >= snapshot.Id.End;
+        return !isSuperseded && log.Check(status);
+    }
+
+    public async EngineTask<bool> WriteBootstrap(
+        MetadataSnapshot first, Func<IMetadataRecord, short> versionOf) =>
+        log.Check(await store.WriteBootstrap(first.Write(_batches, versionOf)));
+
+    /// <summary>Deletes the segments and the snapshots below the end of a durable snapshot.</summary>
+    public async EngineTask DeleteBelow(Offset start)
+    {
+        await log.Trim(start, shard.WallMs);
+        await store.DeleteBelow(start);
+    }
+
+    /// <summary>Reads all segments and snapshots, and returns the first damage.</summary>
+    /// <param name="latest">
+    /// Returns the snapshot that the log depends on. It changes during the reads.
+    /// </param>
+    public async EngineTask<MetadataDamage?> FindDamage(Func<SnapshotId> latest)
+    {
+        if (await log.FindDamage(shard) is { } words)
+        {
+            return new(words);
+        }
+        var needed = latest();
+        foreach (var id in (await store.List() ?? []).Union(needed == default ? [] : [needed]))
+        {
+            var read = await store.Read(id, 0, int.MaxValue);
+            if (read is { } whole ? !MetadataSnapshot.IsWhole(whole.Bytes) : id == latest())
+            {
+                return new(
+                    $"the snapshot {id} in {log.Place} {(read is null ? "cannot be read" : "is damaged")}");
+            }
+        }
+        return await store.ReadBootstrap() is { } bytes && !MetadataSnapshot.IsWhole(bytes)
+            ? new($"bootstrap.checkpoint in {log.Place} is damaged") { IsOfBootstrap = true }
+            : null;
     }
 
     public async EngineTask Keep(StoreSnapshotPart part) =>
@@ -85,4 +129,11 @@ internal sealed class SnapshotKeeper(IShard shard, QuorumLog log, SnapshotStore 
             : new QuorumSnapshotResponse(
                 plain.Epoch, plain.Leader, call.Snapshot, part.SizeBytes, call.Position, part.Bytes);
     }
+}
+
+/// <summary>A file of the metadata log that a start could not read.</summary>
+internal sealed record MetadataDamage(string Words)
+{
+    /// <summary>True for the first records of a cluster, which no later snapshot replaces.</summary>
+    public bool IsOfBootstrap { get; init; }
 }

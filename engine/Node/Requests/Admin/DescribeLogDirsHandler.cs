@@ -60,7 +60,7 @@ internal sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandle
                 IsCordoned = admin.Node.IsCordoned(directory),
             });
         }
-        foreach (var it in request.WantsTroubles ? Troubles() : [])
+        foreach (var it in request.WantsTroubles ? Troubles(request.WantsRepairs) : [])
         {
             response.Troubles.Add(
                 new() { Kind = it.Kind, Subject = it.Subject, Words = it.Words, Fix = it.Fix });
@@ -77,8 +77,8 @@ internal sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandle
         exchange.Respond(response);
     }
 
-    private IEnumerable<NodeTrouble> Troubles() => admin.Node.Troubles
-        .Where(static it => it.FailsHealth)
+    private IEnumerable<NodeTrouble> Troubles(bool wantsRepairs) => admin.Node.Troubles
+        .Where(it => it.IsTold(wantsRepairs))
         .Concat(admin.Partitions.Troubles)
         .Concat(admin.Scrubs.Disputes.Troubles)
         .Concat(NodeTrouble.OfFullFollowers(admin.Node.Partitions.All));

@@ -124,7 +124,7 @@ internal sealed class FetchReading(
             if (slice.Status != IoStatus.Ok)
             {
                 part.Fail(slice.Damage is null ? ReadErrors.Of(log)
-                    : node.Shard.Now < part.Partition.RepairDue ? ErrorCode.KafkaStorageError
+                    : node.Repairs.IsHelpNear(part.Partition.Id, node.Shard.Now) ? ErrorCode.KafkaStorageError
                     : ErrorCode.CorruptMessage);
                 continue;
             }

@@ -34,6 +34,8 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
     public const string PossibleLoss = "possible-loss";
     public const string SchemaSkipped = "schema-skipped";
     public const string ReplicasDiffer = "replicas-differ";
+    public const string DamagedFile = "damaged-file";
+    public const string Repaired = "repaired";
     public const string DiskSlow = "disk-slow";
     public const string BrokerDemoted = "broker-demoted";
     public const string WithoutEffect = "without-effect";
@@ -44,8 +46,12 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
     /// <summary>The other node that a trial login has failed at; otherwise None.</summary>
     public NodeId Peer { get; init; } = NodeId.None;
 
-    /// <summary>A certificate that is still valid must not fail a script's health check.</summary>
-    public bool FailsHealth => Kind != CertificateExpiring;
+    /// <summary>
+    /// Whether a health check is told of it. A certificate that is still valid must not fail a script, and
+    /// neither must a repair, which only a check that asks for it takes as a warning.
+    /// </summary>
+    public bool IsTold(bool wantsRepairs) =>
+        Kind != CertificateExpiring && (Kind != Repaired || wantsRepairs);
 
     /// <summary>Measures the disks, so that an idle node also notices a full one.</summary>
     public static IEnumerable<NodeTrouble> OfDisks(IEnumerable<LogDirectory> directories) =>
@@ -68,6 +74,27 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
         if (demotion is not null)
         {
             yield return new(BrokerDemoted, $"{demotion.Broker}", demotion.Words, demotion.Fix);
+        }
+    }
+
+    /// <summary>A repair stays visible for a month, so that a disk which needs one each week shows.</summary>
+    public static IEnumerable<NodeTrouble> OfRepairs(IEnumerable<LogDirectory> directories, long nowMs)
+    {
+        const long ShownMs = 30L * 24 * 3_600_000;
+        foreach (var directory in directories)
+        {
+            if (directory.Repairs.Latest is { } latest && nowMs - latest.WallMs < ShownMs)
+            {
+                var count = directory.Repairs.Counts.Sum(static it => it.Value);
+                var repairs = count == 1 ? "a repair" : $"{count} repairs, of which the last was";
+                yield return new(
+                    Repaired,
+                    directory.Disk.Name,
+                    $"the log directory {directory.Disk.Name} has had {repairs}: {latest.Words}",
+                    latest.Kind == RepairKinds.Manifest
+                        ? "Check the object store"
+                        : "Check that disk, and replace it if this happens again");
+            }
         }
     }
 

@@ -65,6 +65,9 @@ internal sealed class LogDeclarations(SettingList list)
     public Setting<long> ScrubIntervalMs { get; } = list.Long("log.scrub.interval.ms", 604_800_000).AtLeast(1)
         .Text("Time from the start of one search for damage to the next, in milliseconds.");
 
+    public Setting<bool> ScrubRemoteEnable { get; } = list.Boolean("log.scrub.remote.enable", true)
+        .Text("Whether a broker also searches its partitions' records in the object store for damage.");
+
     public Setting<string[]> CordonedDirs { get; } = list.List("cordoned.log.dirs", "").Dynamic()
         .Text("Entries of log.dirs that get no new replicas, or * for all. Replicas that are there stay.");
     public Setting<string[]> Dir { get; } = list.List("log.dir", "/tmp/kafka-logs")

@@ -7,9 +7,10 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Returns another replica's committed batches from an offset on, or nothing if that fails.
+/// Returns another replica's committed batches from an offset on, or null if that fails or the offset is not
+/// committed there. It returns no bytes if compaction has left no such batch.
 /// </summary>
-internal delegate EngineTask<ReadOnlyMemory<byte>> BatchSource(Offset from);
+internal delegate EngineTask<ReadOnlyMemory<byte>?> BatchSource(Offset from);
 
 /// <summary>Overwrites the damaged batches of a segment with those of another replica.</summary>
 /// <remarks>
@@ -26,6 +27,7 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
 {
     private readonly LogStore _store = log.Store;
     private readonly SliceCheck _check = new(shard, log.Store, log.Epochs);
+    private long _writtenBytes;
     private Segment.CheckedRanges? _life;    // a truncation replaces this object
 
     private bool IsUnchanged => log.IsUsable && !segment.IsRetired && segment.Checked == _life;
@@ -51,6 +53,12 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
         if (isRepaired)
         {
             (segment.Damage, segment.UnreadableAt, segment.IsDamageReported) = (null, null, false);
+        }
+        if (_writtenBytes > 0)
+        {
+            var words = $"{_writtenBytes} damaged bytes of {_check.Describe(segment)} are replaced with "
+                + "those of another replica";
+            log.LogDir.Repairs.Add(RepairKinds.Batches, words, log.Partition);
         }
         if (isRepaired && segment.IsBeyondRebuild)
         {
@@ -107,7 +115,14 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
         Offset? afterGap = null;    // the copy fits if the source has nothing else below this offset
         for (var rest = ReadOnlyMemory<byte>.Empty; copy.Count < shard.Memory.WholeBatchBytes;)
         {
-            rest = SizeOfFirst(rest) > 0 ? rest : await source(Offset.Max(next, log.StartOffset));
+            var read = SizeOfFirst(rest) > 0 ? rest : await source(Offset.Max(next, log.StartOffset));
+
+            // The source has had no batch that fits, and it has no further one for this segment.
+            if (read is { IsEmpty: true } || (read is null && next >= segment.EndOffset))
+            {
+                break;
+            }
+            rest = read ?? default;
             var bytes = rest[..SizeOfFirst(rest)];
             if (!IsUnchanged || !BatchCheck.IsBatch(bytes.Span))
             {
@@ -189,6 +204,7 @@ internal sealed class SegmentRepair(IShard shard, PartitionLog log, Segment segm
         }
         file.SetModified(segment.ModifiedMs);    // retention counts from the last append
         await log.Disk.Delete(aside);
+        _writtenBytes += copy.Length;
         shard.Trace.EmitIfListening(new LogRepaired(log.Partition, name, position, copy.Length));
         return true;
     }
