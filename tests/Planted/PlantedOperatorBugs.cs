@@ -39,6 +39,14 @@ internal static class PlantedOperatorBugs
                     + "|| partition.Replicas.Except([node, .. left, .. hopeless]).Any()"),
         ]) { Replicas = 3 },
 
+        // A tool that replaces the configs of a topic takes its default minimum away.
+        new("default-minimum-lost-on-alter", ["C10"], [
+            new(
+                "engine/Node/Controller/Configs/ConfigAlteration.cs",
+                "var after = DefaultMinimum.AfterDeletion(draft, resource, change.Name);",
+                "string? after = null;"),
+        ]) { Replicas = 3 },
+
         // A rolling restart forgets its progress when its own process ends, and so never completes
         // (strimzi-kafka-operator#363).
         new("interrupted-restart-is-not-continued", ["V10"], [

@@ -16,6 +16,8 @@ namespace Testbed.Sim.Strict;
 /// </summary>
 internal sealed class ConfigDecisions(JudgedStep step, ConfigResource resource)
 {
+    private const string Minimum = "min.insync.replicas";
+
     private readonly List<(bool Applies, ErrorCode Error)> _refusals = [];
     private readonly SortedDictionary<string, string> _configs =
         new(step.Before.Configs(resource), StringComparer.Ordinal);
@@ -66,7 +68,10 @@ internal sealed class ConfigDecisions(JudgedStep step, ConfigResource resource)
         [
             .. unlisted.Select(static name => new Change(name, ConfigOperation.Delete, null)),
             .. entry.Configs.Select(static it => new Change(it.Name, ConfigOperation.Set, it.Value)),
-        ]);
+        ])
+        {
+            IsReplacement = true,
+        };
     }
 
     private static void Judge(JudgedStep step, List<Alteration> all, List<ErrorCode> errors, bool isTrial)
@@ -94,21 +99,22 @@ internal sealed class ConfigDecisions(JudgedStep step, ConfigResource resource)
     }
 
     /// <summary>
-    /// The cluster's min.insync.replicas replaces the value that topics have got by default.
+    /// The cluster's min.insync.replicas replaces the value that topics have got by default, unless a legacy
+    /// request only repeats it.
     /// </summary>
     private static void RemoveDefaults(
         JudgedStep step,
         Alteration alteration,
         SortedDictionary<ConfigResource, SortedDictionary<string, string>> expected)
     {
-        const string Name = "min.insync.replicas";
-        if (alteration.Resource == ConfigResource.Cluster
-            && alteration.Changes.Exists(static it => it is { Name: Name, Operation: ConfigOperation.Set }))
+        var old = alteration.IsReplacement ? step.Before.Configs(ConfigResource.Cluster).Find(Minimum) : null;
+        if (alteration.Resource == ConfigResource.Cluster && alteration.Changes.Exists(
+            it => it is { Name: Minimum, Operation: ConfigOperation.Set } && it.Value != old))
         {
             var noted = step.Before.Configs(DefaultMinimum.Resource);
             foreach (var topic in step.Before.Topics.Where(it => noted.ContainsKey($"{it.Id}")))
             {
-                expected[ConfigResource.OfTopic(topic.Name)].Remove(Name);
+                expected[ConfigResource.OfTopic(topic.Name)].Remove(Minimum);
             }
         }
     }
@@ -152,14 +158,17 @@ internal sealed class ConfigDecisions(JudgedStep step, ConfigResource resource)
     private void Apply(Change change, ErrorCode error)
     {
         var isDeletion = change.Operation == ConfigOperation.Delete;
-        var isGuarded = resource.Type == ConfigResourceType.Broker && change.Name == "min.insync.replicas"
+        var isGuarded = resource.Type == ConfigResourceType.Broker && change.Name == Minimum
             && ImageFacts.HasElr(step.Before) && (isDeletion || resource != ConfigResource.Cluster);
         _refusals.Add((isGuarded, ErrorCode.InvalidConfig));
         var isFatal = change is { Name: "retention.ms", Value: "1" };
         _refusals.Add((isFatal && step.IsProtected(resource.Name), ErrorCode.PolicyViolation));
         if (isDeletion)
         {
-            _configs.Remove(change.Name);
+            if (_configs.Remove(change.Name) && change.Name == Minimum && HasDefaultMinimum())
+            {
+                _configs[Minimum] = "2";
+            }
             return;
         }
         if (change.Value is not { } value || (sbyte)change.Operation is < 0 or > 3)
@@ -185,6 +194,13 @@ internal sealed class ConfigDecisions(JudgedStep step, ConfigResource resource)
         _refusals.Add((Elements(_configs[change.Name]).Any(sample.Invalid.Contains), sample.Error));
     }
 
+    /// <summary>Whether the topic has the default now, or would get it as a new topic.</summary>
+    private bool HasDefaultMinimum() =>
+        resource.Type == ConfigResourceType.Topic && step.Before.Topic(resource.Name) is { } topic
+        && (step.Before.Configs(DefaultMinimum.Resource).ContainsKey($"{topic.Id}")
+            || (topic.Partitions[0].Replicas.Except(topic.Partitions[0].AddingReplicas).Count() >= 3
+                && !TopicDecisions.IsMinimumChosen(step)));
+
     private bool BreaksTiers() => _configs.GetValueOrDefault("remote.storage.enable") == "true"
         ? _configs.GetValueOrDefault("cleanup.policy", "").Contains("compact", StringComparison.Ordinal)
         : TieredTopics.IsEnabledIn(step.Before.Configs(resource))
@@ -195,7 +211,10 @@ internal sealed class ConfigDecisions(JudgedStep step, ConfigResource resource)
 
     private static string[] Elements(string list) => list.Split(',', StringSplitOptions.RemoveEmptyEntries);
 
-    private sealed record Alteration(ConfigResource Resource, List<Change> Changes);
+    private sealed record Alteration(ConfigResource Resource, List<Change> Changes)
+    {
+        public bool IsReplacement { get; init; }
+    }
 
     private sealed record Change(string Name, ConfigOperation Operation, string? Value);
 }

@@ -14,6 +14,8 @@ namespace Testbed.Sim.Strict;
 /// </summary>
 internal static class TopicDecisions
 {
+    private const string Minimum = "min.insync.replicas";
+
     public static void Judge(JudgedStep step)
     {
         switch (step.Request, step.Response)
@@ -33,6 +35,13 @@ internal static class TopicDecisions
                 break;
         }
     }
+
+    /// <summary>Whether an operator's min.insync.replicas takes the place of the default.</summary>
+    public static bool IsMinimumChosen(JudgedStep step) => step.Term.Machine.Setting(Minimum) is not null
+        || step.Before.Configs(DefaultMinimum.Resource).ContainsKey("chosen")
+        || step.Before.Configs(ConfigResource.Cluster).Find(Minimum) is not (null or "1")
+        || step.Before.Brokers.Any(
+            it => step.Before.Configs(new(ConfigResourceType.Broker, $"{it.Id}")).ContainsKey(Minimum));
 
     private static void JudgeCreation(
         JudgedStep step,
@@ -85,16 +94,10 @@ internal static class TopicDecisions
         ImmutableSortedDictionary<string, string> configs,
         long factor)
     {
-        const string Minimum = "min.insync.replicas";
         if (!topic.Configs.Exists(static it => it.Name == Minimum))
         {
-            var isChosen = step.Term.Machine.Setting(Minimum) is not null
-                || step.Before.Configs(DefaultMinimum.Resource).ContainsKey("chosen")
-                || step.Before.Configs(ConfigResource.Cluster).Find(Minimum) is not (null or "1")
-                || step.Before.Brokers.Any(it =>
-                    step.Before.Configs(new(ConfigResourceType.Broker, $"{it.Id}")).ContainsKey(Minimum));
             step.Require(
-                configs.Find(Minimum) == (factor >= 3 && !isChosen ? "2" : null),
+                configs.Find(Minimum) == (factor >= 3 && !IsMinimumChosen(step) ? "2" : null),
                 $"{topic.Name} must get {Minimum}=2 exactly if it has three replicas and no value is set");
             configs = configs.Remove(Minimum);
         }

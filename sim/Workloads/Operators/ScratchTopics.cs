@@ -30,7 +30,8 @@ internal sealed class ScratchTopics(AdminLine line)
 
     public string AnyName() => Existing is [_, ..] all && !line.Slips() ? line.OneOf(all).Name : NewName();
 
-    public async EngineTask Create() =>
+    public async EngineTask Create()
+    {
         await line.Send<CreateTopicsResponse>(version => new CreateTopicsRequest
         {
             Topics = Random.Chance(1, 4)
@@ -39,6 +40,12 @@ internal sealed class ScratchTopics(AdminLine line)
             TimeoutMs = TimeoutMs,
             ValidateOnly = version > 0 && Random.Chance(1, 4),
         });
+        var noted = line.Image.Configs(DefaultMinimum.Resource);
+        if (Existing.Find(it => noted.ContainsKey($"{it.Id}")) is { } topic)
+        {
+            await RepeatConfigs(topic.Name);
+        }
+    }
 
     public async EngineTask Delete()
     {
@@ -188,6 +195,24 @@ internal sealed class ScratchTopics(AdminLine line)
                 await Trim(topic, partition, line.OneOf(start, start, stored.BaseOffset + 2, -1));
             }
         }
+    }
+
+    /// <summary>Acts like a tool that keeps topics in files, and knows nothing of the default.</summary>
+    private async EngineTask RepeatConfigs(string name)
+    {
+        var own = line.Image.Configs(ConfigResource.OfTopic(name)).Remove(TopicRules.MinInSyncReplicasName);
+        var entry = new AlterConfigsRequestResource
+        {
+            ResourceType = (sbyte)ConfigResourceType.Topic,
+            ResourceName = name,
+            Configs =
+            [
+                .. own.Select(static it =>
+                    new AlterConfigsRequestAlterableConfig { Name = it.Key, Value = it.Value }),
+            ],
+        };
+        line.Client.Shard.Trace.Mark("client.minimum-left-out");
+        await line.Send<AlterConfigsResponse>(_ => new AlterConfigsRequest { Resources = [entry] });
     }
 
     /// <summary>

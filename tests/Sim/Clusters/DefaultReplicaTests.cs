@@ -2,9 +2,11 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Maintenance.Backups;
 using Testbed.Maintenance.Health;
 using Testbed.Maintenance.Queries;
 using Testbed.Node.Controller;
+using Testbed.Node.Quorum;
 using Testbed.Sim;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -56,6 +58,70 @@ public sealed class DefaultReplicaTests
         Assert.Equal((3, 1), ShapeOf(bench, "plain"));
         Assert.Equal((3, 2), ShapeOf(bench, "chosen"));
         Assert.Equal((3, 1), ShapeOf(bench, "later"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_topic_whose_minimum_is_removed_has_the_default(bool isReplaced)
+    {
+        var bench = new ClusterBench(seed: 1, count: 3);
+        Create(bench, new("plain"));
+        Create(bench, new("strict") { Configs = [new(Minimum, "3")] });
+        Create(bench, new("pair", 1, 2) { Configs = [new(Minimum, "2")] });
+        string[] topics = ["plain", "strict", "pair"];
+
+        foreach (var topic in topics)
+        {
+            if (isReplaced)
+            {
+                Replace(bench, ConfigResource.OfTopic(topic), ("retention.ms", "86400000"));
+            }
+            else
+            {
+                Alter(bench, ConfigResourceKind.Topic, topic, null);
+            }
+        }
+
+        Assert.Equal([2, 2, 1], topics.Select(it => ShapeOf(bench, it).Minimum));
+        Alter(bench, ConfigResourceKind.Broker, "", "3");
+        Assert.Equal([3, 3, 3], topics.Select(it => ShapeOf(bench, it).Minimum));
+    }
+
+    [Fact]
+    public void A_tool_that_writes_back_the_configs_of_the_cluster_chooses_no_minimum()
+    {
+        var bench = new ClusterBench(seed: 1, count: 3);
+        Create(bench, new("plain"));
+        var stored = ImageOf(bench).Configs(ConfigResource.Cluster)[Minimum];
+
+        Replace(bench, ConfigResource.Cluster, (Minimum, stored), ("log.retention.ms", "86400000"));
+        Create(bench, new("later"));
+
+        Assert.Equal((2, 2), (ShapeOf(bench, "plain").Minimum, ShapeOf(bench, "later").Minimum));
+    }
+
+    [Fact]
+    public void A_restored_topic_has_the_default_as_a_default()
+    {
+        var bench = new ClusterBench(seed: 1, count: 3);
+        Create(bench, new("plain"));
+        var (image, restored) = (ImageOf(bench), new MetadataImage());
+        var id = image.Topic("plain")!.Id;
+        var metadata = bench.Run(async () =>
+        {
+            await bench.Cluster.Shard.Delay(1);
+            return new MetadataSnapshot(default, [.. ImageRecords.Of(image)], null)
+                .Write(new BatchMaker(bench.Cluster.Shard), MetadataVersions.Of);
+        });
+        var manifest =
+            new BackupManifest("old", 0, BackupManifest.MetadataOf(0, 0), [new(id, new("plain", 0))]);
+
+        new RestoredCluster(manifest, metadata, new() { [4] = null, [5] = null, [6] = null }).Records()
+            .ForEach(record => MetadataReplay.Apply(restored, record));
+
+        Assert.Equal(2, TopicRules.Of(restored, new() { ClusterId = "" }, "plain").MinInSyncReplicas);
+        Assert.Contains($"{id}", restored.Configs(DefaultMinimum.Resource).Keys);
     }
 
     [Fact]
@@ -125,10 +191,29 @@ public sealed class DefaultReplicaTests
         Assert.Equal(
             ErrorCode.None, bench.Run(() => bench.Admin.CreateTopics([topic], 5_000)).Value![0].Error);
 
-    private static void Alter(ClusterBench bench, ConfigResourceKind kind, string name, string value) =>
+    private static void Alter(ClusterBench bench, ConfigResourceKind kind, string name, string? value) =>
         Assert.Equal(
             ErrorCode.None,
             bench.Run(() => bench.Admin.AlterConfigs(kind, name, [new(Minimum, value)], 5_000)).Value!.Error);
+
+    private static void Replace(
+        ClusterBench bench, ConfigResource resource, params (string Name, string Value)[] configs)
+    {
+        var entry = new AlterConfigsRequestResource
+        {
+            ResourceType = (sbyte)resource.Type,
+            ResourceName = resource.Name,
+            Configs =
+            [
+                .. configs.Select(static it =>
+                    new AlterConfigsRequestAlterableConfig { Name = it.Name, Value = it.Value }),
+            ],
+        };
+        var response = bench.Ask<AlterConfigsResponse>(
+            bench.Controller, ClusterBench.BrokerPort, new AlterConfigsRequest { Resources = [entry] }, 2);
+        Assert.Equal(ErrorCode.None, response!.Responses[0].ErrorCode);
+        bench.World.RunForMs(500);
+    }
 
     private static List<ClusterProblem> Warnings(ClusterBench bench)
     {

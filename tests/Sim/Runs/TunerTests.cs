@@ -22,7 +22,7 @@ public sealed class TunerTests
 
         Assert.True(run.World.Trace.Marks.GetValueOrDefault("client.topic-tuned") > 10);
         var set = run.NewestMetadata.Configs(new(ConfigResourceType.Topic, topic.Name));
-        Assert.Equal(topic.Configs, set);
+        Assert.Equal(topic.Configs.Add("min.insync.replicas", "2"), set);
     }
 
     [Fact]

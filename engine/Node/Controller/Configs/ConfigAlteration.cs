@@ -21,8 +21,9 @@ internal static class ConfigAlteration
         {
             var resource = new ConfigResource((ConfigResourceType)entry.ResourceType, entry.ResourceName);
             var isTwice = named[(entry.ResourceType, entry.ResourceName)].Count() > 1;
-            var error = Alter(draft, resource, isTwice, [.. entry.Configs.Select(static config =>
-                new ConfigChange(config.Name, (ConfigOperation)config.ConfigOperation, config.Value))]);
+            var changes = entry.Configs.ConvertAll(static config =>
+                new ConfigChange(config.Name, (ConfigOperation)config.ConfigOperation, config.Value));
+            var error = Alter(draft, resource, isTwice, changes, choices: changes);
             response.Responses.Add(new IncrementalAlterConfigsResponseAlterConfigsResourceResponse
             {
                 ResourceType = entry.ResourceType,
@@ -47,13 +48,15 @@ internal static class ConfigAlteration
             var resource = new ConfigResource((ConfigResourceType)entry.ResourceType, entry.ResourceName);
             var isTwice = named[(entry.ResourceType, entry.ResourceName)].Count() > 1;
             var names = entry.Configs.Select(static config => config.Name).ToList();
-            var error = Alter(draft, resource, isTwice,
+            List<ConfigChange> changes =
             [
                 .. draft.Image.Configs(resource).Keys.Except(names)
                     .Select(static name => new ConfigChange(name, ConfigOperation.Delete, null)),
                 .. entry.Configs.Select(static config =>
                     new ConfigChange(config.Name, ConfigOperation.Set, config.Value)),
-            ]);
+            ];
+            var choices = changes.FindAll(it => !DefaultMinimum.IsRepeated(draft.Image, resource, it));
+            var error = Alter(draft, resource, isTwice, changes, choices);
             response.Responses.Add(new AlterConfigsResponseResourceResponse
             {
                 ResourceType = entry.ResourceType,
@@ -67,7 +70,11 @@ internal static class ConfigAlteration
     }
 
     private static AdminError? Alter(
-        MetadataDraft draft, ConfigResource resource, bool isNamedTwice, IReadOnlyList<ConfigChange> changes)
+        MetadataDraft draft,
+        ConfigResource resource,
+        bool isNamedTwice,
+        List<ConfigChange> changes,
+        List<ConfigChange> choices)
     {
         if (isNamedTwice)
         {
@@ -100,7 +107,7 @@ internal static class ConfigAlteration
         }
         var (before, firstRecord) = (draft.Image.Copy(), draft.Records.Count);
         draft.Add(records);
-        DefaultMinimum.OnAltered(draft, resource, changes);
+        DefaultMinimum.OnAltered(draft, resource, choices);
         if (resource.Type == ConfigResourceType.Topic)
         {
             SettleTier(draft, resource, wasTiered: TieredTopics.IsEnabledIn(before.Configs(resource)));
@@ -159,7 +166,7 @@ internal static class ConfigAlteration
         {
             return mistake;
         }
-        string? after = null;
+        var after = DefaultMinimum.AfterDeletion(draft, resource, change.Name);
         // A deletion is allowed even if the config is not set or its name is unknown.
         if (change.Operation != ConfigOperation.Delete)
         {

@@ -10,7 +10,8 @@ namespace Testbed.Node.Controller;
 /// <remarks>
 /// The value is a config of the topic, because raising the cluster's value would also change the existing
 /// topics. Kafka's brokers then apply it too. The controller notes these topics, and removes their configs
-/// when an operator sets the cluster's value, which would otherwise have no effect on them.
+/// when an operator sets the cluster's value, which would otherwise have no effect on them. A request that
+/// removes the config from a topic asks for the default, so the topic keeps or gets this value.
 /// </remarks>
 internal static class DefaultMinimum
 {
@@ -31,13 +32,32 @@ internal static class DefaultMinimum
     public static void Apply(MetadataDraft draft, TopicImage topic)
     {
         var own = ConfigResource.OfTopic(topic.Name);
-        if (topic.Partitions[0].Replicas.Count >= ReplicaCount
-            && !draft.Image.Configs(own).ContainsKey(Name) && !IsChosen(draft))
+        if (!draft.Image.Configs(own).ContainsKey(Name) && AppliesTo(draft, topic))
         {
             draft.Set(own, Name, Value);
             draft.Set(Resource, topic.Id.ToString(), "");
         }
     }
+
+    /// <summary>
+    /// Returns the value that a config has after a client has deleted it; null if it has none. A topic
+    /// without a minimum of its own stays as it is.
+    /// </summary>
+    public static string? AfterDeletion(MetadataDraft draft, ConfigResource resource, string name) =>
+        name == Name && resource.Type == ConfigResourceType.Topic
+        && draft.Image.Configs(resource).ContainsKey(Name)
+        && draft.Image.Topic(resource.Name) is { } topic
+        && (draft.Image.Configs(Resource).ContainsKey($"{topic.Id}") || AppliesTo(draft, topic))
+            ? Value
+            : null;
+
+    /// <summary>
+    /// Whether an entry of the legacy AlterConfigs only repeats the cluster's minimum. That is no choice of
+    /// an operator, because the request must list each config that is to stay.
+    /// </summary>
+    public static bool IsRepeated(MetadataImage image, ConfigResource resource, ConfigChange change) =>
+        resource == ConfigResource.Cluster && change is { Name: Name, Value: { } value }
+        && image.Configs(resource).Find(Name) == value;
 
     /// <summary>Call after a client's changes of configs, which may also repeat the present values.</summary>
     public static void OnAltered(
@@ -49,7 +69,9 @@ internal static class DefaultMinimum
         }
         if (resource.Type == ConfigResourceType.Topic)
         {
-            Forget(draft, draft.Image.Topic(resource.Name)!);
+            var hasDefault =
+                change.Operation == ConfigOperation.Delete && draft.Image.Configs(resource).ContainsKey(Name);
+            draft.Set(Resource, draft.Image.Topic(resource.Name)!.Id.ToString(), hasDefault ? "" : null);
         }
         else if (resource == ConfigResource.Cluster && change.Operation != ConfigOperation.Delete)
         {
@@ -74,6 +96,11 @@ internal static class DefaultMinimum
         }
         Forget(draft, topic);
     }
+
+    /// <summary>Replicas that are still being added do not count, as writes would wait for them.</summary>
+    private static bool AppliesTo(MetadataDraft draft, TopicImage topic) =>
+        topic.Partitions[0].Replicas.Count - topic.Partitions[0].AddingReplicas.Count >= ReplicaCount
+        && !IsChosen(draft);
 
     private static bool IsChosen(MetadataDraft draft) =>
         !draft.Settings.ChoosesMinInSync
