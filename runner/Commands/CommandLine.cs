@@ -60,6 +60,10 @@ internal static class CommandLine
         {
             return Parse(full, output);
         }
+        if (MissingValue.Mistake(args, parsed) is { } missing)
+        {
+            return (parsed, [missing]);
+        }
         var words = parsed.CommandResult.Children
             .Where(static it =>
                 it is ArgumentResult or OptionResult { Option.AllowMultipleArgumentsPerToken: true })

@@ -53,6 +53,38 @@ public sealed class FlagValueTests
         Assert.Equal("@orders", parsed.GetValue<string>("--topic"));
     }
 
+    [Fact]
+    public void No_flag_of_any_command_takes_the_next_flag_as_its_value()
+    {
+        var root = CommandLine.Parse([], Nowhere).Parsed.RootCommandResult.Command;
+        foreach (var (path, command) in Leaves(root, []))
+        {
+            var next = command.Options.LastOrDefault()?.Name;
+            foreach (var flag in command.Options.Where(static it => it.Arity.MinimumNumberOfValues > 0))
+            {
+                var mistakes = CommandLine.Parse([.. path, flag.Name, next!], Nowhere).Mistakes;
+                Assert.StartsWith($"{flag.Name} has no value", Assert.Single(mistakes));
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("maintain restart 1 --upgrade --dry-run", "--upgrade has no value, because the flag --dry")]
+    [InlineData("format --cluster-id --ignore-formatted", "--cluster-id has no value")]
+    [InlineData("topics --create --topic --partitions=3", "missing for option: '--topic'")]
+    public void A_flag_before_an_empty_variable_is_named(string line, string expected) =>
+        Assert.Contains(expected, string.Concat(CommandLine.Parse(line.Split(' '), Nowhere).Mistakes));
+
+    [Theory]
+    [InlineData("--key-separator=--topic", "--topic")]
+    [InlineData("--key-separator --other", "--other")]
+    public void A_value_may_look_like_a_flag(string flag, string value)
+    {
+        var (parsed, mistakes) = CommandLine.Parse(["produce", "--topic", "t", .. flag.Split(' ')], Nowhere);
+        Assert.Empty(mistakes);
+        Assert.Equal(value, parsed.GetValue<string>("--key-separator"));
+    }
+
     /// <summary>Each flag with each value, alone and after itself. Some also follow each switch.</summary>
     private static IEnumerable<string[]> CommandLines()
     {
