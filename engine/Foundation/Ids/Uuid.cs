@@ -31,13 +31,9 @@ public readonly record struct Uuid(ulong High, ulong Low) : IComparable<Uuid>
     public static bool TryParse(string text, out Uuid id)
     {
         id = default;
-        if (text.Length != TextLength)
-        {
-            return false;
-        }
-        Span<byte> bytes = stackalloc byte[SizeBytes + 2];
-        var padded = text.Replace('-', '+').Replace('_', '/') + "==";
-        if (!Convert.TryFromBase64String(padded, bytes, out var count) || count != SizeBytes)
+        if (text.Length != TextLength
+            || TypedBase64.TryDecode(text.Replace('-', '+').Replace('_', '/'))
+                is not { Length: SizeBytes } bytes)
         {
             return false;
         }

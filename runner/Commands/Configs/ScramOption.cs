@@ -1,8 +1,8 @@
 using System;
-using System.Buffers.Text;
 using System.Collections.Generic;
 using System.Globalization;
 using Testbed.Client;
+using Testbed.Foundation;
 using Testbed.Net;
 using Testbed.Node.Controller;
 using Testbed.Operations;
@@ -69,7 +69,5 @@ internal sealed class ScramOption
     }
 
     private byte[]? Bytes(string name) =>
-        _fields.GetValueOrDefault(name) is { Length: > 0 } text && Base64.IsValid(text)
-            ? Convert.FromBase64String(text)
-            : null;
+        _fields.GetValueOrDefault(name) is { Length: > 0 } text ? TypedBase64.TryDecode(text) : null;
 }

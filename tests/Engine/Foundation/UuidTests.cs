@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Xunit;
@@ -44,6 +45,24 @@ public sealed class UuidTests
     [InlineData("äAAAAAAAAAAAAAAAAAAAAA")]
     public void What_is_not_an_id_is_not_taken_for_one(string text) =>
         Assert.False(Uuid.TryParse(text, out _));
+
+    [Fact]
+    public void The_unused_bits_of_a_typed_id_are_ignored_as_in_Kafka()
+    {
+        Assert.True(Uuid.TryParse("abcdefghijklmnopqrstuv", out var id));
+        Assert.Equal("abcdefghijklmnopqrstug", id.ToString());
+    }
+
+    [Theory]
+    [InlineData("YWJj", "616263")]
+    [InlineData("YWJ=", "6162")]
+    [InlineData("YR==", "61")]
+    [InlineData("YR", "61")]
+    [InlineData("YR=", null)]
+    [InlineData("YWJjY", null)]
+    [InlineData("Y=Jj", null)]
+    public void Typed_base64_is_read_as_in_Java(string text, string? hex) =>
+        Assert.Equal(hex, TypedBase64.TryDecode(text) is { } bytes ? Convert.ToHexString(bytes) : null);
 
     [Fact]
     public void Ids_are_ordered_by_their_bytes()
