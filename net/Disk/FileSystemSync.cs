@@ -10,6 +10,11 @@ namespace Testbed.Net;
 /// Runs syncfs(2) on a further thread, so that the <see cref="SyncThread"/> can stop waiting for it. After
 /// one that came too late, it pauses, because the file system then has other writers.
 /// </summary>
+/// <remarks>
+/// A syncfs reports the error of any file on the file system, also of another program's. It does not name the
+/// file, and reports the error only once, so no later syncfs proves anything about that file. After a failure
+/// this class therefore makes no further call. Each file is then synced alone, and reports its own error.
+/// </remarks>
 internal sealed class FileSystemSync(ShardHost shard, FileDisk disk) : IDiskJob
 {
     /// <summary>The pause after a late syncfs is so many times as long as that syncfs.</summary>
@@ -22,6 +27,7 @@ internal sealed class FileSystemSync(ShardHost shard, FileDisk disk) : IDiskJob
     private readonly object _gate = new();    // used with Monitor, and guards the fields below
     private SafeFileHandle? _running;         // a file on the file system, while a syncfs runs
     private bool _isAwaited;
+    private bool _hasFailed;
     private long _pauseEnd;                   // a timestamp of Stopwatch
 
     /// <summary>
@@ -30,15 +36,12 @@ internal sealed class FileSystemSync(ShardHost shard, FileDisk disk) : IDiskJob
     /// </summary>
     public bool IsSafe => ReportsErrors && disk.EndsCacheWithMount;
 
-    /// <summary>
-    /// Returns whether a syncfs has begun and ended during this call. Its failure shows in
-    /// <see cref="FileDisk.HasFailedSync"/>.
-    /// </summary>
+    /// <summary>Returns whether a syncfs has begun and succeeded during this call.</summary>
     public bool TrySync(SafeFileHandle file, TimeSpan patience)
     {
         lock (_gate)
         {
-            if (_running is not null || Stopwatch.GetTimestamp() < _pauseEnd)
+            if (_hasFailed || _running is not null || Stopwatch.GetTimestamp() < _pauseEnd)
             {
                 return false;
             }
@@ -46,7 +49,7 @@ internal sealed class FileSystemSync(ShardHost shard, FileDisk disk) : IDiskJob
             _thread.Add(this);
             Monitor.Wait(_gate, patience);
             _isAwaited = false;
-            return _running is null;
+            return _running is null && !_hasFailed;
         }
     }
 
@@ -54,7 +57,7 @@ internal sealed class FileSystemSync(ShardHost shard, FileDisk disk) : IDiskJob
 
     public void Execute()
     {
-        var began = Stopwatch.GetTimestamp();
+        var (began, hasFailed) = (Stopwatch.GetTimestamp(), false);
         try
         {
             if (!OperatingSystem.IsLinux())
@@ -65,12 +68,12 @@ internal sealed class FileSystemSync(ShardHost shard, FileDisk disk) : IDiskJob
         }
         catch (Exception error) when (DiskFailures.IsFailure(error))
         {
-            disk.FailedSync("sync the file system", error);
+            hasFailed = true;
         }
         var ended = Stopwatch.GetTimestamp();
         lock (_gate)
         {
-            _running = null;
+            (_running, _hasFailed) = (null, hasFailed);
             _pauseEnd = _isAwaited ? 0 : ended + ((ended - began) * PauseFactor);
             Monitor.Pulse(_gate);
         }

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Threading.Tasks;
+using Microsoft.Win32.SafeHandles;
 using Testbed.Foundation;
 using Testbed.Net;
 using Testbed.Tests.Shared;
@@ -48,6 +49,24 @@ public sealed class SharedSyncTests : IDisposable
         var failure = await FailureAfter(
             () => Directory.Move(_directory.PathOf("data"), _directory.PathOf("elsewhere")));
         Assert.Contains("its files are gone", failure, StringComparison.Ordinal);
+    }
+
+    /// <summary>No file has that descriptor, so the first syncfs fails.</summary>
+    [Fact]
+    public async Task A_failed_syncfs_fails_no_directory_and_no_later_one_is_trusted()
+    {
+        await using var shard = new TestShard(portable: false, _directory.Path);
+        var disk = await shard.Run(static s => (FileDisk)s.Disks[0]);
+        using var missing = new SafeFileHandle(int.MaxValue, ownsHandle: false);
+        using var sound = File.OpenHandle(_directory.PathOf("sound"), FileMode.Create, FileAccess.Write);
+        var sync = new FileSystemSync(shard.Host, disk);
+
+        var patience = TimeSpan.FromMinutes(1);
+        var results = (sync.TrySync(missing, patience), sync.TrySync(sound, patience));
+        sync.Stop();
+
+        Assert.Equal((false, false), results);
+        Assert.False(disk.HasFailedSync);
     }
 
     [Fact]
