@@ -78,6 +78,22 @@ public sealed class AgainstOwnBrokerTests(OwnBroker broker) : IClassFixture<OwnB
     }
 
     [Fact]
+    public async Task The_items_of_a_JSON_array_are_records()
+    {
+        const string Produce = "produce --topic items --json";
+        await Run("topics --create --topic items");
+
+        var broken = await RunWith(Text(["[", """{"value":"lost"},""", "{]"]), Produce);
+        await RunWith(Text(["""[{"value":"1"},{"value":"2"}]"""]), Produce);
+        var last = await RunWith(Text(["", "[{", "  \"value\": \"3\"", "},", "7]"]), Produce);
+
+        Assert.Contains("its JSON is broken in line 3", broken.Error);
+        Assert.Contains("line 5", last.Error);
+        Assert.Equal(
+            ["1", "2", "3"], (await Run("consume --topic items --from-beginning --exit-at-end")).Lines);
+    }
+
+    [Fact]
     public async Task A_partition_that_is_not_there_is_told_at_once_with_its_line()
     {
         await Run("topics --create --topic few --partitions 2");

@@ -134,7 +134,7 @@ internal sealed class PartitionListFile(ParseResult parsed, Option<string?> flag
     /// <summary>Allows prose after the JSON, because users cut these files from a tool's output.</summary>
     private JsonElement ReadRoot()
     {
-        var text = File.ReadAllText(_path);
+        var text = WholeInput.ReadText(_path);
         if (UndecodedText.InCode(text) is { } mistake)
         {
             throw new CommandException($"{flag.Name} {_path}: {mistake}");

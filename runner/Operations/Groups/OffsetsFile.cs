@@ -6,6 +6,7 @@ using System.Linq;
 using System.Text.RegularExpressions;
 using Testbed.Foundation;
 using Testbed.Node.Settings;
+using Testbed.Operations.Text;
 
 namespace Testbed.Operations.Groups;
 
@@ -142,7 +143,7 @@ internal sealed class OffsetsFile
     {
         try
         {
-            var text = File.ReadAllText(_path).ReplaceLineEndings("\n").Replace("\n\uFEFF", "\n");
+            var text = WholeInput.ReadText(_path).ReplaceLineEndings("\n").Replace("\n\uFEFF", "\n");
             return text.Contains('\0') ? throw Mistake(UndecodedText.InText(text)!) : text.Split('\n');
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -3,7 +3,7 @@ namespace Testbed.Operations.Records;
 /// <summary>The limits of `testbed produce`. They do not depend on the size of the input.</summary>
 internal static class ProduceLimits
 {
-    /// <summary>The maximum size of a line or record. The broker applies its own limit as well.</summary>
+    /// <summary>The maximum size of a record. The broker applies its own limit as well.</summary>
     public const int RecordBytesMax = 1024 * 1024 * 1024;
 
     /// <summary>The maximum size of a Produce request that combines several partitions.</summary>

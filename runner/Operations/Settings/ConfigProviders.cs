@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Text.RegularExpressions;
 using Testbed.Node.Settings;
+using Testbed.Operations.Text;
 
 namespace Testbed.Operations.Settings;
 
@@ -111,14 +112,14 @@ internal sealed class ConfigProviders
 
     private static string ReadValue(string path)
     {
-        var text = File.ReadAllText(path);
+        var text = WholeInput.ReadText(path);
         return UndecodedText.InText(text) is { } mistake
             ? throw new CommandException($"{path}: {mistake}")
             : text;
     }
 
     private static string? ReadProperty(string path, string key) =>
-        PropertiesFile.TryParse(File.ReadAllText(path), out var settings, out var problem)
+        PropertiesFile.TryParse(WholeInput.ReadText(path), out var settings, out var problem)
             ? settings.Where(one => one.Key == key).Select(static one => one.Value).FirstOrDefault()
             : throw new CommandException($"{path}: {problem}");
 }

@@ -5,6 +5,7 @@ using System.Linq;
 using System.Text.RegularExpressions;
 using Testbed.Client;
 using Testbed.Node.Settings;
+using Testbed.Operations.Text;
 
 namespace Testbed.Operations.Settings;
 
@@ -162,7 +163,7 @@ internal static class JaasFile
     {
         try
         {
-            var text = File.ReadAllText(path);
+            var text = WholeInput.ReadText(path);
             return UndecodedText.InCode(text) is { } mistake ? throw new IOException(mistake) : text;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException

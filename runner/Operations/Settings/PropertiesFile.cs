@@ -6,6 +6,7 @@ using System.IO;
 using System.Linq;
 using System.Text;
 using Testbed.Node.Settings;
+using Testbed.Operations.Text;
 
 namespace Testbed.Operations.Settings;
 
@@ -35,7 +36,7 @@ internal static class PropertiesFile
     {
         try
         {
-            return File.ReadAllText(file);
+            return WholeInput.ReadText(file);
         }
         catch (Exception error) when (
             error is IOException or UnauthorizedAccessException or ArgumentException)

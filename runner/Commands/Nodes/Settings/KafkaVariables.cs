@@ -7,6 +7,7 @@ using System.Text.RegularExpressions;
 using Testbed.Node.Settings;
 using Testbed.Operations;
 using Testbed.Operations.Settings;
+using Testbed.Operations.Text;
 
 namespace Testbed.Runner.Commands.Nodes;
 
@@ -168,7 +169,7 @@ internal static class KafkaVariables
         try
         {
             var path = Path.Combine(Secrets, name);
-            var text = File.ReadAllText(path).TrimEnd('\r', '\n');
+            var text = WholeInput.ReadText(path).TrimEnd('\r', '\n');
             return UndecodedText.InText(text) is { } mistake
                 ? throw new CommandException($"{path}: {mistake}")
                 : text;

@@ -7,6 +7,7 @@ using System.Text.RegularExpressions;
 using Testbed.Client;
 using Testbed.Node.Settings;
 using Testbed.Operations;
+using Testbed.Operations.Text;
 using Testbed.Runner.Commands.Flags;
 
 namespace Testbed.Runner.Commands.Records;
@@ -103,7 +104,7 @@ internal sealed class PayloadFlags
     {
         try
         {
-            var text = File.ReadAllText(path);
+            var text = WholeInput.ReadText(path);
             if (UndecodedText.InText(text) is { } mistake)
             {
                 throw new IOException(mistake);

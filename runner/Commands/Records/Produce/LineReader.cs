@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using Testbed.Operations;
+using Testbed.Operations.Records;
 
 namespace Testbed.Runner.Commands.Records;
 
@@ -17,14 +18,20 @@ internal sealed class LineReader(Stream stream, int lineBytesMax)
     private int _end;
     private bool _isAtEnd;
 
+    /// <summary>Leaves room for the copies that a line gets on its way into a request.</summary>
+    public static int LineBytesMax { get; } =
+        (int)long.Min(ProduceLimits.RecordBytesMax, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8);
+
     /// <summary>The number of lines returned so far.</summary>
     public long Count { get; private set; }
 
     /// <summary>Returns copies of the next lines. The list is empty only at the end of the stream.</summary>
     public List<ReadOnlyMemory<byte>> Read()
     {
-        while (!_isAtEnd && _bytes.AsSpan(_start, _end - _start).IndexOf((byte)'\n') < 0)
+        var searchedBytes = 0;
+        while (!_isAtEnd && !_bytes.AsSpan((_start + searchedBytes).._end).Contains((byte)'\n'))
         {
+            searchedBytes = _end - _start;
             Fill();
         }
         var block = _bytes.AsMemory(_start, _end - _start).ToArray().AsMemory();
@@ -59,9 +66,10 @@ internal sealed class LineReader(Stream stream, int lineBytesMax)
         {
             if (_end > lineBytesMax)
             {
-                throw new CommandException($"line {Count + 1} is longer than {lineBytesMax} bytes");
+                throw new CommandException(
+                    $"line {Count + 1} is longer than {lineBytesMax} bytes, the limit with this much memory");
             }
-            Array.Resize(ref _bytes, (int)Math.Min(_bytes.Length * 2L, Array.MaxLength));
+            Array.Resize(ref _bytes, (int)Math.Min(_bytes.Length * 2L, lineBytesMax + 2L));
         }
         var count = stream.Read(_bytes, _end, _bytes.Length - _end);
         _end += count;

@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
+using System.IO;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
@@ -8,13 +10,15 @@ using Testbed.Maintenance.Health;
 using Testbed.Operations;
 using Testbed.Operations.Records;
 using Testbed.Operations.Sessions;
+using Testbed.Operations.Text;
 using Testbed.Runner.Commands.Terminal;
+using Testbed.Testing.Processes.Setup;
 
 namespace Testbed.Runner.Commands.Records;
 
 /// <summary>
 /// `testbed produce`: sends lines from standard input as records. It reads more only when the producer has
-/// buffer space, so the input may be of any size.
+/// buffer space, so the input may be of any size. Only a JSON array is read as a whole.
 /// </summary>
 internal sealed class ProduceCommand
 {
@@ -25,6 +29,7 @@ internal sealed class ProduceCommand
     private readonly string _topic;
     private readonly bool _isSync;
     private IRecordFormat _format;
+    private bool _mayBeArray;    // until the first line of JSON
 
     private ProduceCommand(ProduceFlags flags, Output output, ParseResult parsed)
     {
@@ -35,6 +40,7 @@ internal sealed class ProduceCommand
         _format = flags.Lines.Format(parsed, _topic);
         _options = flags.Producer(parsed, _target);
         _isSync = parsed.GetValue(flags.Sync);
+        _mayBeArray = parsed.GetValue(flags.Lines.Json);
     }
 
     public static Command Build(Output output)
@@ -91,8 +97,7 @@ internal sealed class ProduceCommand
         var cancelled = Task.Delay(Timeout.Infinite, cancel);
         while (!cancel.IsCancellationRequested)
         {
-            var first = _reader.Count + 1;
-            var reading = Task.Run(_reader.Read, CancellationToken.None);
+            var reading = Task.Run(Read, CancellationToken.None);
             if (await Task.WhenAny(reading, cancelled) != reading)
             {
                 await Task.WhenAny(reading, Task.Delay(ProduceLimits.LastReadMs, CancellationToken.None));
@@ -106,25 +111,57 @@ internal sealed class ProduceCommand
             {
                 return true;
             }
-            await SendBlock(sender, lines, first, cancel);
+            await SendBlock(sender, lines, cancel);
         }
         return false;
+    }
+
+    /// <summary>Returns the next lines, or all items of a JSON array.</summary>
+    private List<InputLine> Read()
+    {
+        var lines = ReadLines();
+        var first = _mayBeArray ? lines.FindIndex(it => !_format.IsBlank(it.Bytes)) : -1;
+        _mayBeArray &= first < 0;
+        if (first < 0 || JsonInput.Trimmed(lines[first]) is not [(byte)'[', ..])
+        {
+            return lines;
+        }
+        try
+        {
+            var (all, sizeBytes) = (new List<InputLine>(), 0L);
+            for (; lines.Count > 0; lines = ReadLines())
+            {
+                sizeBytes += lines.Sum(static it => (long)it.Bytes.Length + 1);
+                WholeInput.Require(sizeBytes, WholeInput.BytesMax);
+                all.AddRange(lines);
+            }
+            return JsonInput.Records(all);
+        }
+        catch (Exception error) when (error is IOException or CommandException)
+        {
+            throw new CommandException($"the input is a JSON array, but {error.Message.TrimEnd('.')}");
+        }
+    }
+
+    private List<InputLine> ReadLines()
+    {
+        var number = _reader.Count;
+        return _reader.Read().ConvertAll(line => new InputLine(0, ++number, line));
     }
 
     /// <summary>
     /// Parses and sends a block of lines. At an invalid line, sends the earlier lines and then throws.
     /// </summary>
-    private async Task SendBlock(
-        RecordSender sender, List<ReadOnlyMemory<byte>> lines, long first, CancellationToken cancel)
+    private async Task SendBlock(RecordSender sender, List<InputLine> lines, CancellationToken cancel)
     {
         var records = new List<(long Line, ProducerRecord Record)>(lines.Count);
         try
         {
-            for (var i = 0; i < lines.Count; i++)
+            foreach (var (_, number, bytes) in lines)
             {
-                if (!_format.IsBlank(lines[i]))
+                if (!_format.IsBlank(bytes))
                 {
-                    records.Add((first + i, _format.Read(lines[i], first + i)));
+                    records.Add((number, _format.Read(bytes, number)));
                 }
             }
         }

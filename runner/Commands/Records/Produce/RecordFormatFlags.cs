@@ -72,7 +72,7 @@ internal sealed class RecordFormatFlags(string jsonFlag)
             || _properties.Is(parsed, "parse.headers"));
 
     /// <summary>Opens the lines of a file or pipe, also with a byte order mark.</summary>
-    public static LineReader Open(Stream input) => new(new Utf8Stream(input), ProduceLimits.RecordBytesMax);
+    public static LineReader Open(Stream input) => new(new Utf8Stream(input), LineReader.LineBytesMax);
 
     /// <summary>Fetches the schemas of the subjects.</summary>
     public Task<IRecordFormat> WithSchemas(

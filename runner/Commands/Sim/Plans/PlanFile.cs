@@ -35,7 +35,7 @@ internal static class PlanFile
     {
         try
         {
-            var text = File.ReadAllText(path);
+            var text = WholeInput.ReadText(path);
             return UndecodedText.InCode(text) is { } mistake
                 ? throw new IOException(mistake)
                 : PlanText.Read(text);

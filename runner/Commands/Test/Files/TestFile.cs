@@ -4,6 +4,7 @@ using System.CommandLine;
 using System.IO;
 using System.Linq;
 using Testbed.Operations;
+using Testbed.Operations.Text;
 using Testbed.Runner.Commands.Flags;
 using Testbed.Testing.Common;
 using YamlDotNet.RepresentationModel;
@@ -113,7 +114,7 @@ internal sealed class TestFile
     {
         try
         {
-            return File.ReadAllText(path);
+            return WholeInput.ReadText(path);
         }
         catch (Exception error) when (PathCheck.IsAccessError(error))
         {

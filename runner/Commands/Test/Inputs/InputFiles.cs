@@ -9,6 +9,7 @@ using System.Threading.Tasks;
 using Testbed.Operations;
 using Testbed.Operations.Records;
 using Testbed.Operations.Sessions;
+using Testbed.Operations.Text;
 using Testbed.Runner.Commands.Flags;
 using Testbed.Runner.Commands.Records;
 using Testbed.Testing.Processes.Setup;
@@ -61,6 +62,14 @@ internal sealed class InputFiles(
             .ThenBy(static it => it, StringComparer.Ordinal),
     ];
 
+    private static List<InputLine> ReadFolder(string folder)
+    {
+        var files = FilesOf(folder);
+        WholeInput.Require(
+            files.Where(File.Exists).Sum(static it => new FileInfo(it).Length), WholeInput.BytesMax);
+        return [.. files.Select(ReadWhole)];
+    }
+
     private static InputLine ReadWhole(string path, int index)
     {
         if (Directory.Exists(path))
@@ -69,8 +78,7 @@ internal sealed class InputFiles(
         }
         using var file = File.OpenRead(path);
         using var content = InputText.IsJsonFile(path) ? new Utf8Stream(file) : (Stream)file;
-        using var bytes = new MemoryStream();
-        content.CopyTo(bytes);
+        using var bytes = WholeInput.Read(content);
         return new(0, index + 1, bytes.ToArray());
     }
 
@@ -80,7 +88,7 @@ internal sealed class InputFiles(
         List<InputLine> records;
         try
         {
-            records = isFolder ? [.. FilesOf(path).Select(ReadWhole)] : ReadText(flag, path, topic);
+            records = isFolder ? ReadFolder(path) : ReadText(flag, path, topic);
         }
         catch (Exception error) when (PathCheck.IsAccessError(error) || error is CommandException)
         {
@@ -98,13 +106,14 @@ internal sealed class InputFiles(
     private List<InputLine> ReadText(string flag, string path, string? topic)
     {
         using var file = path == "-" ? null : File.OpenRead(path);
+        using var all = WholeInput.Read(file ?? standardInput);
         var hasSeparators = topic is not null && flags.SplitsLines(parsed);
         if (file is not null && CsvInput.IsCsvFile(path) && !hasSeparators)
         {
-            using var csv = new StreamReader(file);
+            using var csv = new StreamReader(all);
             return CsvInput.RecordsOf(path, csv.ReadToEnd());
         }
-        var reader = RecordFormatFlags.Open(file ?? standardInput);
+        var reader = RecordFormatFlags.Open(all);
         var lines = new List<ReadOnlyMemory<byte>>();
         while (reader.Read() is [_, ..] block)
         {

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text.Unicode;
 using Testbed.Operations;
+using Testbed.Runner.Commands.Records;
 using Testbed.Testing.Common;
 using Testbed.Testing.Processes.Setup;
 

@@ -9,7 +9,7 @@ using Testbed.Operations;
 using Testbed.Schemas;
 using Testbed.Testing.Processes.Setup;
 
-namespace Testbed.Runner.Commands.Test;
+namespace Testbed.Runner.Commands.Records;
 
 /// <summary>Finds the records in a JSON array, or in a series of pretty-printed values.</summary>
 internal static class JsonInput
