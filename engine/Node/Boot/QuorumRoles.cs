@@ -58,6 +58,7 @@ internal static class QuorumRoles
         ChoosesMinInSync = !settings.Values.IsGiven(Setting.Replica.MinInsyncReplicas)
             || settings.Values.Get(Setting.Replica.MinInsyncReplicas) > 1,
         IsBroker = settings.IsBroker,
+        HasOpenListener = OpenControllers.HasOpen(settings),
     };
 
     /// <summary>Returns the identity with which the node registers, with a new incarnation id.</summary>
@@ -71,6 +72,7 @@ internal static class QuorumRoles
         HeartbeatMs = node.Settings.Values.Period(Setting.Controller.BrokerHeartbeatIntervalMs),
         TimeoutMs = node.Settings.Values.Period(Setting.Controller.BrokerSessionTimeoutMs),
         HasObjectStore = node.Tiers.HasStore,
+        NeedsClosedControllers = OpenControllers.NeedsClosed(node.Settings),
         FeatureRanges = node.FeatureRanges,
     };
 

@@ -35,6 +35,9 @@ internal sealed record ControllerSettings
     /// <summary>Whether <see cref="File"/> also has a broker's settings.</summary>
     internal bool IsBroker { get; init; }
 
+    /// <summary>Whether peers without a login can act as a node; see <see cref="OpenControllers"/>.</summary>
+    internal bool HasOpenListener { get; init; }
+
     internal Func<int> VoterCount { get; init; } = static () => 1;
 
     internal Knobs Knobs { get; init; } = Knobs.Usual;

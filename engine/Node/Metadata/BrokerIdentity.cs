@@ -22,5 +22,8 @@ internal sealed record BrokerIdentity(
 
     internal bool HasObjectStore { get; init; }
 
+    /// <summary>Whether an open controller listener would let others past this broker's logins.</summary>
+    internal bool NeedsClosedControllers { get; init; }
+
     internal ImmutableArray<FeatureRange> FeatureRanges { get; init; } = Features.Supported;
 }

@@ -4,6 +4,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Controller;
+using Testbed.Node.Settings;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -249,6 +250,9 @@ internal sealed class BrokerMembership(
         ErrorCode.UnsupportedVersion =>
             (self.HasObjectStore ? "" : "if topics are tiered, set remote.log.storage.url. Otherwise ")
                 + "this release does not support the cluster's metadata.version; use a newer release",
+        ErrorCode.PolicyViolation =>
+            $"clients must log in, but whoever reaches the listener of controller {metadata.Controller} can "
+                + $"act as a node. {OpenControllers.Advice}",
         ErrorCode.InvalidRequest => $"node.id={self.Id} cannot be registered",
         _ => null,
     };
@@ -259,6 +263,7 @@ internal sealed class BrokerMembership(
         ClusterId = self.ClusterId,
         IncarnationId = self.Incarnation,
         Rack = self.Rack,
+        NeedsClosedControllers = self.NeedsClosedControllers,
         PreviousBrokerEpoch = previousEpoch,
         StoredBrokerEpoch = _epoch == 0 ? StoredEpoch : -1,    // only before the first registration
         LogDirs = Working(),

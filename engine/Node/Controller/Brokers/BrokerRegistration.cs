@@ -187,6 +187,10 @@ internal static class BrokerRegistration
         {
             return ErrorCode.BrokerIdNotRegistered;
         }
+        if (request.NeedsClosedControllers && draft.Settings.HasOpenListener)
+        {
+            return ErrorCode.PolicyViolation;
+        }
         if (!HasOwnDirectories(draft.Image, request))
         {
             return ErrorCode.InvalidRegistration;

@@ -20,9 +20,15 @@ internal sealed class ControllerBench
 
     private ulong _ids = 1000;
 
-    public ControllerBench(int brokers = 0, short elrVersion = 1, int minInSync = 1)
+    public ControllerBench(
+        int brokers = 0, short elrVersion = 1, int minInSync = 1, bool hasOpenListener = false)
     {
-        Settings = new ControllerSettings { ClusterId = ClusterId, MinInSyncReplicas = minInSync };
+        Settings = new ControllerSettings
+        {
+            ClusterId = ClusterId,
+            MinInSyncReplicas = minInSync,
+            HasOpenListener = hasOpenListener,
+        };
         Core = new ControllerCore(Settings, Committed, End, Now);
         Decide(draft =>
         {

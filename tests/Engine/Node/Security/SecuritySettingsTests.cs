@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Node.Settings;
+using Testbed.Wire;
 using Xunit;
 
 namespace Testbed.Tests.Engine.Node.Security;
@@ -90,6 +91,44 @@ public sealed class SecuritySettingsTests
             waiver is "" ? "node.id=1" : waiver);
 
         Assert.Equal(isRefused, reading.Errors.Any(static it => it.Contains("can act as a node")));
+    }
+
+    [Theory]
+    [InlineData("h", "ssl.client.auth=none", "node.id=2", true)]
+    [InlineData("h", "ssl.client.auth=requested", "node.id=2", true)]
+    [InlineData("h", "ssl.client.auth=required", "node.id=2", false)]
+    [InlineData("127.0.0.1", "ssl.client.auth=none", "node.id=2", false)]
+    [InlineData("h", "controller.network.is.private=true", "node.id=2", false)]
+    [InlineData("h", "ssl.client.auth=none", "controller.network.is.private=true", false)]
+    [InlineData("h", "ssl.client.auth=none", "listeners=SASL_SSL://h:1,PLAINTEXT://h:3", false)]
+    public void A_separate_controller_without_logins_refuses_a_broker_with_logins(
+        string host, string ofController, string ofBroker, bool isRefused)
+    {
+        string[] both =
+        [
+            "controller.listener.names=C", $"controller.quorum.voters=1@{host}:2",
+            "listener.security.protocol.map=SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,C:SSL",
+        ];
+        var controller = Valid(
+            [.. both, "process.roles=controller", "node.id=1", $"listeners=C://{host}:2", ofController]);
+        var broker = Valid(
+        [
+            .. both, "process.roles=broker", "node.id=2", "sasl.mechanism.inter.broker.protocol=PLAIN",
+            Jaas + "M required username=a password=b user_a=b;", "inter.broker.listener.name=SASL_SSL",
+            ofBroker,
+        ]);
+        var bench = new ControllerBench(hasOpenListener: OpenControllers.HasOpen(controller));
+        var request = bench.Registration(2);
+        request.NeedsClosedControllers = OpenControllers.NeedsClosed(broker);
+
+        Assert.Equal(isRefused, bench.Register(request).ErrorCode == ErrorCode.PolicyViolation);
+
+        static NodeSettings Valid(string[] lines)
+        {
+            var reading = Read(lines);
+            Assert.Empty(reading.Errors);
+            return reading.Settings!;
+        }
     }
 
     [Fact]
