@@ -41,7 +41,7 @@ internal sealed class ControllerServer(NodeContext node)
             StateOfProcess = gate.StateOf,
         };
         var controller = new ActiveController(node.Shard, self, settings, node.Metadata, quorum);
-        node.Demotion = () => controller.Demotion;
+        node.Demotions = () => controller.Demotions;
         var values = node.Settings.Values;
         if (values.Get(Setting.Controller.AutoLeaderRebalanceEnable))
         {

@@ -58,7 +58,7 @@ internal sealed class Node
     public PartitionTable Partitions => _context.Partitions;
 
     /// <inheritdoc cref="ReplicaIdentity.Demoted"/>
-    internal int? Demoted => _context.Self.Demoted;
+    internal IReadOnlyList<int> Demoted => _context.Self.Demoted;
 
     /// <inheritdoc cref="PeerSilence.IsDeposed"/>
     internal bool IsDeposed => _context.Self.Silence.IsDeposed;

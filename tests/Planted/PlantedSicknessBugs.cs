@@ -26,7 +26,7 @@ internal static class PlantedSicknessBugs
 
         // The leaders keep a demoted follower in sync, so writes go on waiting for it.
         new("demoted-follower-stays", ["V11"], [
-            new("engine/Node/Placement/SicknessWatch.cs", "_judgesPeers && _demoted >= 0", "_demoted < -1"),
+            new("engine/Node/Placement/SicknessWatch.cs", "_judgesPeers ? _demoted : []", "[]"),
         ]) { Replicas = 3 },
 
         // A repair trusts another replica's bytes, although they are damaged too.

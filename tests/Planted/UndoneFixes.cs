@@ -335,8 +335,9 @@ internal static class UndoneFixes
         new("stalled-disk-beside-a-slight-delay", ["V11"], [
             new(
                 "engine/Node/Controller/Brokers/SickBrokers.cs",
-                "isAlone ? Slowness.Slow : Slowness.Slight",
-                "Slowness.Slight"),
+                "isAlone ? SlownessLevel.Slow : SlownessLevel.Slight",
+                "SlownessLevel.Slight"),
+            new("engine/Node/Controller/Brokers/SickBrokers.cs", "Ratio = 5;", "Ratio = 1_000_000;"),
         ]),
 
         // A write that has timed out without a quorum brings the note of a finished procedure back.

@@ -1,7 +1,24 @@
 namespace Testbed.Foundation;
 
-/// <summary>How late a disk, a process or a peer is. The protocol has these numbers.</summary>
-internal enum Slowness : sbyte
+/// <summary>How late a disk, a process or a peer is.</summary>
+/// <param name="Level">Whether the delay matters, and how long it has lasted.</param>
+/// <param name="DelayMs">Its size, by which workers are compared; 0 if it is negligible or unknown.</param>
+internal readonly record struct Slowness(SlownessLevel Level, long DelayMs)
+{
+    /// <summary>Rates work that has not ended. It may take any time, so its delay counts as large.</summary>
+    public static Slowness OfWait(long waitMs) => waitMs switch
+    {
+        >= DelayMeter.StallMs => new(SlownessLevel.Stalled, waitMs),
+        >= DelayMeter.SlightWaitMs => new(SlownessLevel.Slight, DelayMeter.StallMs),
+        _ => default,
+    };
+
+    public static Slowness Worse(Slowness one, Slowness other) =>
+        (one.Level, one.DelayMs).CompareTo((other.Level, other.DelayMs)) >= 0 ? one : other;
+}
+
+/// <summary>The protocol has these numbers.</summary>
+internal enum SlownessLevel : sbyte
 {
     None,
 
@@ -31,6 +48,7 @@ internal sealed class DelayMeter
     private (long Oldest, long Middle, long Latest) _meansMs;
     private Instant _windowStart;
     private Instant _slightUntil;    // a worker with long steps is not well between two of them
+    private long _longStepMs;
     private long _sumMs;
     private long _count;
 
@@ -38,7 +56,10 @@ internal sealed class DelayMeter
     {
         Advance(now);
         var lateMs = long.Max(0, delayMs - (bytes / BytesPerMs));
-        _slightUntil = lateMs >= SlightWaitMs ? now.PlusMs(WindowMs) : _slightUntil;
+        if (lateMs >= SlightWaitMs)
+        {
+            (_slightUntil, _longStepMs) = (now.PlusMs(WindowMs), lateMs);
+        }
         _sumMs += lateMs;
         _count++;
     }
@@ -49,11 +70,13 @@ internal sealed class DelayMeter
     {
         Advance(now);
         var (oldest, middle, latest) = _meansMs;
-        return waitMs >= StallMs ? Slowness.Stalled
-            : long.Min(oldest, long.Min(middle, latest)) >= SlowMeanMs ? Slowness.Slow
-            : waitMs >= SlightWaitMs || now < _slightUntil ? Slowness.Slight
-            : long.Max(middle, latest) >= SlightMeanMs ? Slowness.Slight
-            : Slowness.None;
+        var recentMs = long.Max(long.Max(middle, latest), now < _slightUntil ? _longStepMs : 0);
+        var leastMs = long.Min(oldest, long.Min(middle, latest));
+        var medianMs = long.Clamp(oldest, long.Min(middle, latest), long.Max(middle, latest));
+        Slowness ended = leastMs >= SlowMeanMs ? new(SlownessLevel.Slow, medianMs)
+            : recentMs >= SlightMeanMs ? new(SlownessLevel.Slight, recentMs)
+            : default;
+        return Slowness.Worse(ended, Slowness.OfWait(waitMs));
     }
 
     private void Advance(Instant now)

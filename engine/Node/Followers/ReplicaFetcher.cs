@@ -38,13 +38,11 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     public bool HasEnded => _isClosed && !_isRunning;
 
     /// <summary>How late the leader is. Null if it is late, but this replica could not take over.</summary>
-    public Slowness? LeaderSlowness => (_dueAt < node.Shard.Now ? node.Shard.Now.MsSince(_dueAt) : 0) switch
-    {
-        < DelayMeter.SlightWaitMs => Slowness.None,
-        _ when !_partitions.Values.Any(static it => it.IsInSync) => null,
-        < DelayMeter.StallMs => Slowness.Slight,
-        _ => Slowness.Stalled,
-    };
+    public Slowness? LeaderSlowness =>
+        Slowness.OfWait(_dueAt < node.Shard.Now ? node.Shard.Now.MsSince(_dueAt) : 0) is var slowness
+        && (slowness.Level == SlownessLevel.None || _partitions.Values.Any(static it => it.IsInSync))
+            ? slowness
+            : null;
 
     private FollowerFetchList Next => field ??= new(node, _partitions.Values, _session);
 

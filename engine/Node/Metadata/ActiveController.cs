@@ -62,7 +62,7 @@ internal sealed class ActiveController : IMetadataWatcher, IWork
         OnChanged([]);
     }
 
-    internal Demotion? Demotion => _core?.Sessions.Sick.Current;
+    internal IReadOnlyList<Demotion> Demotions => _core?.Sessions.Sick.Current ?? [];
 
     /// <summary>Whether the controller handles this API.</summary>
     public bool Takes(ApiKey api) => _rules.ContainsKey(api) || _ofQuorum.ContainsKey(api);
@@ -204,7 +204,7 @@ internal sealed class ActiveController : IMetadataWatcher, IWork
         {
             return null;
         }
-        var (before, demoted) = (core.Image, Demotion?.Broker);
+        var (before, demoted) = (core.Image, Demotions);
         var decision = core.Decide(_quorum.LogEnd, draft =>
         {
             draft.Access = access;
@@ -212,7 +212,7 @@ internal sealed class ActiveController : IMetadataWatcher, IWork
         });
         (_shard.Trace as IDecisionWatcher)?.OnDecided(
             new ControllerStep(request, access, decision.Response as IResponse, before, core.Image));
-        TellDemotion(demoted);
+        TellDemotions(demoted);
         if (decision.Records.Count > 0)
         {
             _stall.OnAppend();
@@ -230,13 +230,13 @@ internal sealed class ActiveController : IMetadataWatcher, IWork
         return decision.Response;
     }
 
-    private void TellDemotion(int? before)
+    private void TellDemotions(IReadOnlyList<Demotion> before)
     {
-        if (before != Demotion?.Broker && before is { } returned)
+        foreach (var returned in before.Where(old => Demotions.All(it => it.Broker != old.Broker)))
         {
-            _shard.Trace.Emit(new DemotionChanged(returned, null));
+            _shard.Trace.Emit(new DemotionChanged(returned.Broker, null));
         }
-        if (before != Demotion?.Broker && Demotion is { } demotion)
+        foreach (var demotion in Demotions.Where(it => before.All(old => old.Broker != it.Broker)))
         {
             _shard.Trace.Mark("demotion-began");
             _shard.Trace.Emit(new DemotionChanged(demotion.Broker, demotion));

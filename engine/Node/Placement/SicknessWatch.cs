@@ -32,7 +32,7 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
     private (Slowness Disk, Slowness Process, bool IsCordoned) _own;
     private List<Uuid> _earlyAckTopics = [];    // of the last heartbeat
     private Instant _pausedUntil;
-    private int _demoted = -1;
+    private List<int> _demoted = [];
     private bool _hasNewRole;
 
     public void Start()
@@ -43,7 +43,8 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
 
     public void AddTo(BrokerHeartbeatRequest request)
     {
-        (request.DiskSlowness, request.ProcessSlowness) = ((sbyte)_own.Disk, (sbyte)_own.Process);
+        (request.DiskSlowness, request.DiskDelayMs) = ((sbyte)_own.Disk.Level, _own.Disk.DelayMs);
+        (request.ProcessSlowness, request.ProcessDelayMs) = ((sbyte)_own.Process.Level, _own.Process.DelayMs);
         request.RefusesLeadership = IsCordoned();
         request.EarlyAckTopics = _earlyAckTopics = EarlyAckTopics();
         request.HasStoppedEarlyAcks = node.Self.EarlyAcks.AreStopped;
@@ -51,16 +52,18 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
         {
             BrokerId = it.Broker,
             BrokerEpoch = it.Epoch,
-            AsLeader = (sbyte)it.AsLeader,
-            AsFollower = (sbyte)it.AsFollower,
+            AsLeader = (sbyte)it.AsLeader.Level,
+            AsFollower = (sbyte)it.AsFollower.Level,
+            DelayMs = Slowness.Worse(it.AsLeader, it.AsFollower).DelayMs,
         });
     }
 
     public void OnResponse(BrokerHeartbeatResponse response)
     {
-        _demoted = response.DemotedBroker;
-        node.Self.Demoted = _judgesPeers && _demoted >= 0 ? _demoted : null;
-        if (node.Self.Demoted is not null)
+        var worst = response.DemotedBroker;
+        _demoted = worst < 0 ? [] : [worst, .. response.OtherDemotedBrokers];
+        node.Self.Demoted = _judgesPeers ? _demoted : [];
+        if (node.Self.Demoted.Count > 0)
         {
             node.Self.IsrKeeper?.CheckAll();
         }
@@ -87,15 +90,17 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
         sendHeartbeat();
     }
 
+    private bool IsDemoted() => _demoted.Contains(node.Settings.NodeId.Value);
+
     private bool IsCordoned() => node.Values.InForce.Get(Setting.Controller.LeadershipCordoned);
 
     private List<Uuid> EarlyAckTopics() =>
-        node.Self.EarlyAcks.Topics(node.Partitions.All, mayForget: _demoted < 0);
+        node.Self.EarlyAcks.Topics(node.Partitions.All, mayForget: _demoted.Count == 0);
 
     /// <summary>Returns true if the controller must learn of a change.</summary>
     private bool CheckEarlyAcks()
     {
-        var (acks, isUnfit) = (node.Self.EarlyAcks, _demoted == node.Settings.NodeId.Value || IsCordoned());
+        var (acks, isUnfit) = (node.Self.EarlyAcks, IsDemoted() || IsCordoned());
         var hasChanged = acks.AreStopped != isUnfit;
         acks.AreStopped = isUnfit;
         return hasChanged || !EarlyAckTopics().SequenceEqual(_earlyAckTopics);
@@ -120,30 +125,37 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
         // After a pause of this process, all work looks late until its completions have been read.
         _pausedUntil = lateMs >= DelayMeter.SlightWaitMs ? now.PlusMs(LookMs) : _pausedUntil;
         var isPaused = now < _pausedUntil;
-        var disk = isPaused ? _own.Disk : node.Directories.Max(static it => it.Waits.Slowness);
-        var own = (disk, _timers.Rate(waitMs: 0, now), IsCordoned());
+        var disk = isPaused
+            ? _own.Disk
+            : node.Directories.Select(static it => it.Waits.Slowness).Aggregate(Slowness.Worse);
+        var own = (Disk: disk, Process: _timers.Rate(waitMs: 0, now), IsCordoned: IsCordoned());
         var peers = isPaused || !_judgesPeers ? [] : RatePeers();
-        var hasChanged = own != _own || !peers.Where(IsLate).SequenceEqual(_peers.Where(IsLate));
+
+        // The size of a delay changes all the time, so it waits for the next heartbeat.
+        var hasChanged = own.Disk.Level != _own.Disk.Level || own.Process.Level != _own.Process.Level
+            || own.IsCordoned != _own.IsCordoned || !LevelsOf(peers).SequenceEqual(LevelsOf(_peers));
         (_own, _peers) = (own, peers);
         CheckDeposed();
         if (CheckEarlyAcks() || hasChanged)
         {
             sendHeartbeat();
         }
-
-        static bool IsLate(Peer peer) => peer is not (_, _, Slowness.None, Slowness.None);
     }
+
+    private static IEnumerable<(int, long, SlownessLevel, SlownessLevel)> LevelsOf(List<Peer> peers) => peers
+        .Where(static it => Slowness.Worse(it.AsLeader, it.AsFollower).Level != SlownessLevel.None)
+        .Select(static it => (it.Broker, it.Epoch, it.AsLeader.Level, it.AsFollower.Level));
 
     private List<Peer> RatePeers()
     {
         var peers = new SortedDictionary<int, (Slowness AsLeader, Slowness AsFollower)>();
         foreach (var (broker, slowness) in fetchers.Leaders.Where(static it => it.Slowness is not null))
         {
-            peers[broker] = (slowness!.Value, Slowness.None);
+            peers[broker] = (slowness!.Value, default);
         }
         foreach (var (broker, epoch, slowness) in node.Self.Delays.Rate())
         {
-            if (epoch == EpochOf(broker) && (slowness == Slowness.None || IsAwaited(broker)))
+            if (epoch == EpochOf(broker) && (slowness.Level == SlownessLevel.None || IsAwaited(broker)))
             {
                 peers[broker] = (peers.GetValueOrDefault(broker).AsLeader, slowness);
             }
@@ -160,13 +172,13 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
 
     /// <summary>A follower that is still opening its log, or catching up, delays no write.</summary>
     private bool IsAwaited(int broker) => node.Partitions.All.Any(it =>
-        it.Leading?.Find(broker) is { End.Value: >= 0 } follower && (follower.IsInIsr || broker == _demoted));
+        it.Leading?.Find(broker) is { End.Value: >= 0 } follower
+        && (follower.IsInIsr || _demoted.Contains(broker)));
 
     private void CheckDeposed()
     {
         var wasDeposed = node.Self.Silence.IsDeposed;
-        node.Self.Silence.IsDeposed = _demoted == node.Settings.NodeId.Value
-            && node.Quorum!.Waits.IsStalled;
+        node.Self.Silence.IsDeposed = IsDemoted() && node.Quorum!.Waits.IsStalled;
         if (node.Self.Silence.IsDeposed && !wasDeposed)
         {
             node.Shard.Trace.Mark("stalled-leader-deposed");

@@ -171,7 +171,7 @@ internal sealed class LeaderCore
             // reaches the high watermark, so the high watermark must not run ahead of it.
             if (IsMember(follower.Broker)
                 || (follower.IsCaughtUp(_end, now, terms.LagMaxMs) && IsActive(follower)
-                    && follower.Broker != terms.Demoted))
+                    && !terms.Demoted.Contains(follower.Broker)))
             {
                 committed = Offset.Min(committed, follower.End);
             }
@@ -197,9 +197,12 @@ internal sealed class LeaderCore
         var lagMaxMs = terms.LagMaxMs;
         var wanted = Assignment.Isr.Where(StaysInSync).Concat(
             _followers.Where(ComesIn).Select(static follower => follower.Broker)).ToList();
-        if (terms.Demoted is { } demoted && demoted != _self && wanted.Count > terms.MinInSync)
+        foreach (var demoted in terms.Demoted)
         {
-            wanted.Remove(demoted);
+            if (demoted != _self && wanted.Count > terms.MinInSync)
+            {
+                wanted.Remove(demoted);
+            }
         }
         Proposed = wanted.SequenceEqual(Assignment.Isr) ? null : wanted;
         return Proposed;
@@ -303,6 +306,6 @@ internal sealed record Assignment(
 /// ISR is smaller.</param>
 internal readonly record struct LeaderSettings(long LagMaxMs, int MinInSync)
 {
-    /// <summary>A sick broker, which is in the ISR only if min.insync.replicas needs it.</summary>
-    public int? Demoted { get; init; }
+    /// <summary>Sick brokers, the worst first. They are in the ISR only if the minimum needs them.</summary>
+    public IReadOnlyList<int> Demoted { get; init; } = [];
 }

@@ -44,8 +44,8 @@ internal sealed class ReplicaIdentity(
 
     internal bool IsCompactionPaused => Now < CompactsFrom;
 
-    /// <summary>The follower that stays out of each ISR which can do without it.</summary>
-    internal int? Demoted { get; set; }
+    /// <summary>The followers that stay out of each ISR which can do without them, the worst first.</summary>
+    internal IReadOnlyList<int> Demoted { get; set; } = [];
 
     public bool IsActive(int broker, long brokerEpoch) => isActive(broker, brokerEpoch);
 

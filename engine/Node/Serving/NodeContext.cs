@@ -107,7 +107,7 @@ internal sealed class NodeContext
     internal Func<IEnumerable<NodeTrouble>> RegistryTroubles { get; set; } = static () => [];
 
     /// <summary>The broker that this node has demoted, while it is the active controller.</summary>
-    internal Func<Demotion?> Demotion { get; set; } = static () => null;
+    internal Func<IEnumerable<Demotion>> Demotions { get; set; } = static () => [];
 
     /// <summary>All troubles except those of replicas that are not open.</summary>
     internal IEnumerable<NodeTrouble> Troubles =>
@@ -115,7 +115,7 @@ internal sealed class NodeContext
         .. NodeTrouble.OfDisks(Directories), .. HostTroubles(), .. Tasks.List(), .. TierTroubles.Of(Tiers),
         .. ShareTroubles(), .. Security.FailedLogins.List(), .. OwnPasswords.Troubles(this),
         .. HangingTransactions.Of(this), .. FalseProtections.Of(this), .. RegistryTroubles(),
-        .. NodeTrouble.OfSickness(Directories, Demotion()), .. State.Troubles(), .. NewProducers.Troubles(),
+        .. NodeTrouble.OfSickness(Directories, Demotions()), .. State.Troubles(), .. NewProducers.Troubles(),
         .. Bounds.Refusals.Troubles(), .. FileTroubles(), .. NodeTrouble.OfRepairs(Directories, Shard.WallMs),
     ];
 

@@ -171,7 +171,7 @@ internal static class BrokerDecisions
         var sickness = step.Term.Sickness;
         var mayHandOver = request.FullLogDirs.Count + request.DamagedLogs.Count > 0
             || request.RefusesLeadership
-            || sickness.Demoted >= 0;
+            || sickness.HasDemoted;
         foreach (var topic in mayHandOver ? image.Topics : [])
         {
             foreach (var it in topic.Partitions)
@@ -180,7 +180,7 @@ internal static class BrokerDecisions
                     step.IsConfirmed(id)
                         && room.IsAmple(image, it, id) && !sickness.IsUnfit(topic.Id, it, id));
                 var isJudged = it.Leader != NodeId.None
-                    && (it.Leader.Value == leader || it.Leader.Value == sickness.Demoted);
+                    && (it.Leader.Value == leader || sickness.IsDemoted(it.Leader.Value));
                 step.Require(
                     it.Leader.Value != leader || !room.IsFull(image, it, leader) || !hasSuccessor,
                     "a full leader must hand over to an in-sync replica with ample room");

@@ -97,7 +97,7 @@ internal sealed class PartitionDecisions(
         var isPreferred = leader == after.Replicas[0] && (step.Request is ElectLeadersRequest
             || (step.Request is null
                 && step.Term.Machine.Setting("auto.leader.rebalance.enable") != "false"));
-        var mayTakeOver = !IsUnfit(leader) || (old == step.Term.Sickness.Demoted && !IsSick(leader));
+        var mayTakeOver = !IsUnfit(leader) || (step.Term.Sickness.IsDemoted(old) && !IsSick(leader));
         var isHandOver = step.Request is BrokerHeartbeatRequest && mayTakeOver
             && (IsUnfit(old) || (IsFull(old) && step.Term.Room.IsAmple(step.After, after, leader)));
         Require(leader == old || !CanLead(old) || mayTakeOver, "an unfit replica must not take over");

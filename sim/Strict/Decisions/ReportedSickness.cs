@@ -14,28 +14,38 @@ internal sealed class ReportedSickness
 
     private readonly SortedDictionary<int, BrokerHeartbeatRequest> _heartbeats = [];
     private readonly HashSet<int> _relapsing = [];
-    private (long Epoch, Instant ReturnsAt) _demotion;
+    private readonly SortedDictionary<int, (long Epoch, Instant ReturnsAt)> _demotions = [];
 
-    public int Demoted { get; private set; } = -1;
+    public bool HasDemoted => _demotions.Count > 0;
+
+    public bool IsDemoted(int broker) => _demotions.ContainsKey(broker);
 
     public void OnHeartbeat(JudgedStep step, BrokerHeartbeatRequest request, BrokerHeartbeatResponse response)
     {
         _heartbeats[request.BrokerId] = request;
-        var id = response.DemotedBroker;
-        step.Require(
-            id < 0 || id == Demoted || _heartbeats.Values.Any(it => Accuses(it, id)),
-            $"broker {id} is demoted, although nobody calls it slow");
-        step.Require(
-            Demoted < 0 || id >= 0 || step.Now >= _demotion.ReturnsAt
-                || step.After.Broker(new NodeId(Demoted)) is not { IsActive: true } broker
-                || broker.Epoch != _demotion.Epoch,
-            $"broker {Demoted} returns too soon after its demotion, so its leaderships flap");
-        if (id >= 0 && id != Demoted)
+        List<int> demoted =
+            [.. response.OtherDemotedBrokers.Prepend(response.DemotedBroker).Where(static id => id >= 0)];
+        var added = demoted.FindAll(id => !IsDemoted(id));
+        foreach (var (id, (epoch, returnsAt)) in _demotions.Where(it => !demoted.Contains(it.Key)).ToList())
         {
-            var waitMs = _relapsing.Add(id) ? WaitMsMin : 2 * WaitMsMin;
-            _demotion = (step.After.Broker(new NodeId(id))!.Epoch, step.Now.PlusMs(waitMs));
+            step.Require(
+                added.Count > 0 || step.Now >= returnsAt
+                    || step.After.Broker(new NodeId(id)) is not { IsActive: true } broker
+                    || broker.Epoch != epoch,
+                $"broker {id} returns too soon after its demotion, so its leaderships flap");
+            _demotions.Remove(id);
         }
-        Demoted = id;
+        foreach (var id in added)
+        {
+            step.Require(
+                _heartbeats.Values.Any(it => Accuses(it, id)),
+                $"broker {id} is demoted, although nobody calls it slow");
+            step.Require(
+                2 * demoted.Count <= step.After.Brokers.Count(static it => it.IsActive),
+                "at most half of the brokers may be demoted");
+            var waitMs = _relapsing.Add(id) ? WaitMsMin : 2 * WaitMsMin;
+            _demotions[id] = (step.After.Broker(new NodeId(id))!.Epoch, step.Now.PlusMs(waitMs));
+        }
     }
 
     /// <summary>Whether the leader may be the only replica with a record of acks=1.</summary>
@@ -50,11 +60,11 @@ internal sealed class ReportedSickness
     public bool IsUnfit(Uuid topic, PartitionImage partition, int broker) =>
         IsSick(topic, partition, broker) || _heartbeats.GetValueOrDefault(broker)?.RefusesLeadership == true;
 
-    public bool IsSick(Uuid topic, PartitionImage partition, int broker) => broker == Demoted
+    public bool IsSick(Uuid topic, PartitionImage partition, int broker) => IsDemoted(broker)
         || (_heartbeats.TryGetValue(broker, out var last)
             && last.DamagedLogs.Exists(it => it.TopicId == topic && it.PartitionIndex == partition.Index));
 
-    private static bool Accuses(BrokerHeartbeatRequest report, int broker) => (sbyte)Slowness.Slow
+    private static bool Accuses(BrokerHeartbeatRequest report, int broker) => (sbyte)SlownessLevel.Slow
         <= (report.BrokerId == broker
             ? sbyte.Max(report.DiskSlowness, report.ProcessSlowness)
             : report.Peers.Where(it => it.BrokerId == broker)

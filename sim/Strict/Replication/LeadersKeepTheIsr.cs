@@ -127,7 +127,7 @@ internal sealed class LeadersKeepTheIsr(Cluster cluster, CutOffLeadersRefuse fet
         {
             var row = _rows[(node, leader.Name, id)];
             row.StuckSince = Instant.Never;    // the follower may be back before the next look
-            if (id == cluster.Machine(node.Value).Running!.Demoted
+            if (cluster.Machine(node.Value).Running!.Demoted.Contains(id)
                 && proposed.Count >= leader.Settings.MinInSyncReplicas)
             {
                 cluster.World.Trace.Mark(node, "demoted-follower-dropped");

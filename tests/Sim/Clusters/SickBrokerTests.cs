@@ -85,6 +85,32 @@ public sealed class SickBrokerTests
         }
     }
 
+    [Fact]
+    public void A_mildly_slow_broker_does_not_shield_a_sick_one()
+    {
+        var replicas = Start();
+
+        SlowDown(new NodeId(replicas[0]), 600);
+        SlowDown(new NodeId(replicas[1]), 40);
+
+        WriteUntil(() => !State.Isr.Contains(replicas[0]));
+        Assert.Equal(replicas[1..], State.Isr);
+    }
+
+    [Fact]
+    public void Two_hung_brokers_of_five_both_leave_the_ISR()
+    {
+        var replicas = Start(count: 5);
+
+        SlowDown(new NodeId(replicas[0]), 60_000);
+        SlowDown(new NodeId(replicas[1]), 60_000);
+        Write();
+
+        _bench.Until(() => State.Isr.Count == 3, 5_000);
+        Assert.Equal(replicas[2..], State.Isr);
+        _bench.Until(() => HighWatermarkOf(State.Leader) >= 4);
+    }
+
     [Theory]
     [InlineData(3, "min.insync.replicas=2")]
     [InlineData(1, "min.insync.replicas=3")]
@@ -181,9 +207,10 @@ public sealed class SickBrokerTests
             .Responses[0].PartitionResponses[0].ErrorCode;
     }
 
-    private int[] Start(bool isControllerFirst = false, string setting = "min.insync.replicas=2")
+    private int[] Start(
+        bool isControllerFirst = false, string setting = "min.insync.replicas=2", int count = 3)
     {
-        _bench = new(seed: 1, count: 3, settings: [setting]);
+        _bench = new(seed: 1, count, settings: [setting]);
         int[] replicas =
             [.. _bench.Ids.OrderBy(id => id == _bench.Controller != isControllerFirst)
                 .Select(static it => it.Value)];

@@ -79,7 +79,8 @@ internal static class BrokerHeartbeat
             IsCaughtUp = isCaughtUp,
             IsFenced = draft.Image.Broker(id)!.IsFenced,
             ShouldShutDown = mayStop,
-            DemotedBroker = sessions.Sick.Current?.Broker ?? -1,
+            DemotedBroker = sessions.Sick.Current is [var worst, ..] ? worst.Broker : -1,
+            OtherDemotedBrokers = [.. sessions.Sick.Current.Skip(1).Select(static it => it.Broker)],
         };
     }
 
@@ -97,7 +98,7 @@ internal static class BrokerHeartbeat
         {
             UnfitLeaders.Relieve(draft, new NodeId(request.BrokerId));
         }
-        if (draft.Sessions.Sick.Current is { } demotion)
+        foreach (var demotion in draft.Sessions.Sick.Current)
         {
             UnfitLeaders.Relieve(draft, new NodeId(demotion.Broker));
         }

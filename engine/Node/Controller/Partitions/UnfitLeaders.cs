@@ -40,7 +40,7 @@ internal static class UnfitLeaders
     /// <summary>Returns why a replica should not lead, such as "is demoted"; otherwise null.</summary>
     public static string? Problem(MetadataDraft draft, Uuid topic, PartitionImage partition, int replica) =>
         draft.Image.Broker(new NodeId(replica)) is not { } broker ? null
-        : draft.Sessions.Sick.Current?.Broker == replica ? "is demoted; see testbed health"
+        : draft.Sessions.Sick.IsDemoted(replica) ? "is demoted; see testbed health"
         : draft.Sessions.Of(broker).DamagedLogs.Contains((topic, partition.Index)) ? "has damaged records"
         : draft.Sessions.Of(broker).RefusesLeadership ? Cordoned
         : null;
@@ -57,7 +57,7 @@ internal static class UnfitLeaders
         {
             return leader.EarlyAckTopics.Contains(topic);
         }
-        return (leader.RefusesLeadership || draft.Sessions.Sick.Current?.Broker == partition.Leader.Value)
+        return (leader.RefusesLeadership || draft.Sessions.Sick.IsDemoted(partition.Leader.Value))
             && partition.Isr.Any(id => SessionOf(id).EarlyAckTopics.Contains(topic));
 
         BrokerSession SessionOf(int id) => draft.Sessions.Of(draft.Image.Broker(new NodeId(id))!);
@@ -69,7 +69,7 @@ internal static class UnfitLeaders
         partition.Isr.Contains(replica)
         && Problem(draft, topic, partition, replica) is var problem
         && (problem is null
-            || (problem == Cordoned && draft.Sessions.Sick.Current?.Broker == partition.Leader.Value))
+            || (problem == Cordoned && draft.Sessions.Sick.IsDemoted(partition.Leader.Value)))
         && FullLeaders.RoomOf(draft, partition, replica) >= roomMin
         && draft.Sessions.Of(draft.Image.Broker(new NodeId(replica))!).AppliedOffset != Offset.None;
 }

@@ -59,19 +59,19 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
 
     /// <summary>A stall counts later than for a demotion, because a short one needs no operator.</summary>
     public static IEnumerable<NodeTrouble> OfSickness(
-        IEnumerable<LogDirectory> directories, Demotion? demotion)
+        IEnumerable<LogDirectory> directories, IEnumerable<Demotion> demotions)
     {
         const long StallMs = 5_000;
         foreach (var directory in directories.Where(static it => !it.IsOffline))
         {
             var (path, waits) = (directory.Disk.Name, directory.Waits);
-            if (waits.OldestMs >= StallMs || waits.Slowness == Slowness.Slow)
+            if (waits.OldestMs >= StallMs || waits.Slowness.Level == SlownessLevel.Slow)
             {
                 yield return new(DiskSlow, path,
                     $"writes wait for the disk of {path}, which is stalled or slow", CheckDisks);
             }
         }
-        if (demotion is not null)
+        foreach (var demotion in demotions)
         {
             yield return new(BrokerDemoted, $"{demotion.Broker}", demotion.Words, demotion.Fix);
         }

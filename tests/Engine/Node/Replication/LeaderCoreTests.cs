@@ -116,6 +116,15 @@ public sealed class LeaderCoreTests
     }
 
     [Fact]
+    public void The_worst_demoted_followers_leave_as_far_as_the_minimum_allows()
+    {
+        var terms = _terms with { Demoted = [3, 2] };
+
+        Assert.Equal([1], Lead(1, 2, 3).Propose(terms, _now)!);
+        Assert.Equal([1, 2], Lead(1, 2, 3).Propose(terms with { MinInSync = 2 }, _now)!);
+    }
+
+    [Fact]
     public void Tombstones_may_go_where_every_replica_has_compacted()
     {
         var core = Lead(1, 2);
