@@ -91,52 +91,34 @@ internal sealed class EffectRunner(
                     committed.Resume();
                     break;
                 default:
-                    Do(effect);
+                    ActionOf(effect).Invoke();
                     break;
             }
         }
         _isRunning = false;
     }
 
-    private void Do(RaftEffect effect)
+    /// <summary>
+    /// Returns the work of an effect that is not awaited. This is a switch expression without a default,
+    /// because only then does the compiler demand a case for each kind of effect.
+    /// </summary>
+    private Action ActionOf(RaftEffect effect) => effect switch
     {
-        switch (effect)
-        {
-            case Ask ask:
-                peers.Ask(ask.Call, core.Voters);
-                break;
-            case RememberLeader told:
-                peers.OnLeader(told.Leader, told.Endpoint.Address, core.Voters);
-                break;
-            case WithholdVote vote:
-                OnVoteWithheld(vote.Candidate);
-                break;
-            case RefuseLeader refusal:
-                Invariant.Assert(OlderLeaderFound is not null);
-                OlderLeaderFound(refusal.Leader);
-                break;
-            case SendResponse response:
-                Respond(response.Token, response.Reply);
-                break;
-            case RespondWithBatches response:
-                _ = Respond(response);
-                break;
-            case RespondWithSnapshot response:
-                _ = Respond(response);
-                break;
-            case ChangeRole change:
-                shard.Trace.EmitIfListening(new QuorumRoleChanged(change.Role, change.Epoch, change.Leader));
-                committed.OnRole(change);
-                break;
-            case MoveHighWatermark moved:
-                shard.Trace.EmitIfListening(new QuorumCommitted(moved.To));
-                committed.OnCommitted(moved.To);
-                break;
-            default:
-                Append(effect);
-                break;
-        }
-    }
+        Ask ask => () => peers.Ask(ask.Call, core.Voters),
+        RememberLeader told => () => peers.OnLeader(told.Leader, told.Endpoint.Address, core.Voters),
+        WithholdVote vote => () => OnVoteWithheld(vote.Candidate),
+        RefuseLeader refusal => () => OnLeaderRefused(refusal.Leader),
+        SendResponse response => () => Respond(response.Token, response.Reply),
+        RespondWithBatches response => () => _ = Respond(response),
+        RespondWithSnapshot response => () => _ = Respond(response),
+        ChangeRole change => () => OnRole(change),
+        MoveHighWatermark moved => () => OnCommitted(moved.To),
+        AppendBatches append => () => Append(append),
+        AppendLeaderChange change => () => Append(change),
+        AppendVoters change => () => Append(change),
+        SaveState or TruncateLog or StoreSnapshotPart or InstallSnapshot =>
+            throw new InvariantException($"{effect} must be awaited"),
+    };
 
     /// <summary>
     /// Counts the votes that this replica refused because it started on an empty disk. Warns once, and only
@@ -151,28 +133,42 @@ internal sealed class EffectRunner(
         }
     }
 
-    private void Append(RaftEffect effect)
+    private void OnLeaderRefused(NodeId leader)
     {
-        switch (effect)
+        Invariant.Assert(OlderLeaderFound is not null);
+        OlderLeaderFound(leader);
+    }
+
+    private void OnRole(ChangeRole change)
+    {
+        shard.Trace.EmitIfListening(new QuorumRoleChanged(change.Role, change.Epoch, change.Leader));
+        committed.OnRole(change);
+    }
+
+    private void OnCommitted(Offset end)
+    {
+        shard.Trace.EmitIfListening(new QuorumCommitted(end));
+        committed.OnCommitted(end);
+    }
+
+    private void Append(AppendBatches append)
+    {
+        foreach (var batch in append.Batches)
         {
-            case AppendBatches append:
-                foreach (var batch in append.Batches)
-                {
-                    log.Append(batch);
-                }
-                break;
-            case AppendLeaderChange change:
-                var first = _batches.LeaderChange(change, core.Self.Node);
-                log.Append(new LogBatch(change.Epoch, change.At, change.End, first));
-                break;
-            case AppendVoters change:
-                var voters = _batches.Voters(change);
-                log.Append(new LogBatch(change.Epoch, change.At, change.End, voters));
-                shard.Trace.EmitIfListening(new VotersAppended(change.Epoch, change.At, change.Voters));
-                break;
-            default:
-                throw new InvariantException($"unhandled effect {effect}");
+            log.Append(batch);
         }
+    }
+
+    private void Append(AppendLeaderChange change)
+    {
+        var first = _batches.LeaderChange(change, core.Self.Node);
+        log.Append(new LogBatch(change.Epoch, change.At, change.End, first));
+    }
+
+    private void Append(AppendVoters change)
+    {
+        log.Append(new LogBatch(change.Epoch, change.At, change.End, _batches.Voters(change)));
+        shard.Trace.EmitIfListening(new VotersAppended(change.Epoch, change.At, change.Voters));
     }
 
     private void Respond(long token, QuorumResponse reply)

@@ -37,7 +37,7 @@ internal sealed class FlawedQuorumCalls(AdminLine line)
             EndQuorumEpochCall => Send<EndQuorumEpochResponse>(leader, request),
             VoteCall => Send<VoteResponse>(leader, request),
             FetchCall => Send<FetchResponse>(leader, request),
-            _ => Send<FetchSnapshotResponse>(leader, request),
+            FetchSnapshotCall => Send<FetchSnapshotResponse>(leader, request),
         });
         if (response is { Error: ErrorCode.None })
         {

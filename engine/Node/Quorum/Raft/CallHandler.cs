@@ -1,3 +1,4 @@
+using System;
 using Testbed.Foundation;
 using Testbed.Wire;
 
@@ -9,28 +10,21 @@ internal sealed class CallHandler(Replica replica, Roles roles)
     public void Respond(QuorumCall call, long token)
     {
         var refusal = CallRules.Refusal(call, replica.ClusterId, replica.Key, replica.State.Epoch);
-        switch (call)
+        Action respond = call switch
         {
-            case var _ when refusal != ErrorCode.None:
-                replica.Do(new SendResponse(token, roles.Plain(refusal)));
-                break;
-            case BeginQuorumEpochCall or EndQuorumEpochCall when IsLedByAnother(call):
-                replica.Do(new SendResponse(token, roles.Plain(ErrorCode.InvalidRequest)));
-                break;
-            case VoteCall vote:
-                OnVote(vote, token);
-                break;
-            case BeginQuorumEpochCall begin:
-                OnBeginQuorumEpoch(begin, token);
-                break;
-            case EndQuorumEpochCall end:
-                OnEndQuorumEpoch(end, token);
-                break;
-            default:
-                OnFetch(call, token);
-                break;
-        }
+            _ when refusal != ErrorCode.None => () => Refuse(token, refusal),
+            BeginQuorumEpochCall or EndQuorumEpochCall when IsLedByAnother(call) =>
+                () => Refuse(token, ErrorCode.InvalidRequest),
+            VoteCall vote => () => OnVote(vote, token),
+            BeginQuorumEpochCall begin => () => OnBeginQuorumEpoch(begin, token),
+            EndQuorumEpochCall end => () => OnEndQuorumEpoch(end, token),
+            FetchCall or FetchSnapshotCall => () => OnFetch(call, token),
+        };
+        respond();
     }
+
+    private void Refuse(long token, ErrorCode error) =>
+        replica.Do(new SendResponse(token, roles.Plain(error)));
 
     /// <summary>
     /// True if the request's epoch has a known leader other than the sender. Such a request is invalid,
@@ -115,7 +109,7 @@ internal sealed class CallHandler(Replica replica, Roles roles)
                 leader.OnFetchSnapshot(fetch, token);
                 break;
             default:
-                replica.Do(new SendResponse(token, roles.Plain(error)));
+                Refuse(token, error);
                 break;
         }
     }

@@ -14,7 +14,7 @@ namespace Testbed.Node.Quorum;
 /// old directory id.
 /// </param>
 /// <param name="Epoch">The sender's current epoch; for a candidate, the epoch that it wants to lead.</param>
-internal abstract record QuorumCall(string ClusterId, ReplicaKey From, ReplicaKey To, LeaderEpoch Epoch)
+internal closed record QuorumCall(string ClusterId, ReplicaKey From, ReplicaKey To, LeaderEpoch Epoch)
 {
     /// <summary>The sender's incarnation id, which only the receiver sets; zero if it is unknown.</summary>
     internal Uuid Incarnation { get; init; }

@@ -9,7 +9,7 @@ namespace Testbed.Node.Quorum;
 /// order and starts each only after earlier ones are durable, so a vote is on disk before it is sent. Appends
 /// are the exception; the host reports their flush later. A crash may occur between any two effects.
 /// </summary>
-internal abstract record RaftEffect;
+internal closed record RaftEffect;
 
 /// <summary>Save the election state durably: write a file, rename it, and sync the directory.</summary>
 internal sealed record SaveState(ElectionState State) : RaftEffect;

@@ -7,23 +7,14 @@ namespace Testbed.Node.Quorum;
 /// <summary>Converts the Raft core's messages to and from Kafka protocol requests and responses.</summary>
 internal static class QuorumWire
 {
-    public static IRequest Write(QuorumCall call)
+    public static IRequest Write(QuorumCall call) => call switch
     {
-        switch (call)
-        {
-            case VoteCall vote:
-                return VoteWire.Write(vote);
-            case BeginQuorumEpochCall begin:
-                return BeginQuorumEpochWire.Write(begin);
-            case EndQuorumEpochCall end:
-                return EndQuorumEpochWire.Write(end);
-            case FetchCall fetch:
-                return FetchWire.Write(fetch);
-            default:
-                Invariant.Assert(call is FetchSnapshotCall);
-                return FetchSnapshotWire.Write((FetchSnapshotCall)call);
-        }
-    }
+        VoteCall vote => VoteWire.Write(vote),
+        BeginQuorumEpochCall begin => BeginQuorumEpochWire.Write(begin),
+        EndQuorumEpochCall end => EndQuorumEpochWire.Write(end),
+        FetchCall fetch => FetchWire.Write(fetch),
+        FetchSnapshotCall fetch => FetchSnapshotWire.Write(fetch),
+    };
 
     /// <summary>Returns null unless this is a Raft request for only the metadata partition.</summary>
     public static QuorumCall? Read(IRequest request) => request switch
