@@ -24,10 +24,7 @@ internal sealed class ByteBuffer(IBuffers buffers)
     /// <summary>
     /// Returns free space of at least <paramref name="count"/> bytes after the written bytes.
     /// </summary>
-    public Span<byte> Reserve(int count) => WithRoom(count)[Length..];
-
-    /// <summary>Returns the written bytes followed by at least <paramref name="count"/> free bytes.</summary>
-    public Span<byte> WithRoom(int count)
+    public Span<byte> Reserve(int count)
     {
         Invariant.Assert(count >= 0);
         if (_lease is null)
@@ -38,7 +35,7 @@ internal sealed class ByteBuffer(IBuffers buffers)
         {
             Grow(Length + count);
         }
-        return _lease.Span;
+        return _lease.Span[Length..];
     }
 
     /// <summary>Marks <paramref name="count"/> bytes of the reserved space as written.</summary>

@@ -2,7 +2,7 @@ using System;
 
 namespace Testbed.Compression;
 
-/// <summary>Expands the references to earlier output that deflate and snappy use.</summary>
+/// <summary>Expands the references to earlier output that snappy uses.</summary>
 internal static class Matches
 {
     /// <summary>A match that is longer than its distance repeats its own beginning.</summary>

@@ -1,4 +1,5 @@
 using System;
+using System.IO.Compression;
 using Testbed.Foundation;
 using ZstdSharp.Unsafe;
 
@@ -6,28 +7,25 @@ namespace Testbed.Compression;
 
 /// <summary>
 /// Decompresses a stream incrementally, for contents too large to keep in memory. Accepts the same streams as
-/// <see cref="Codecs.Decompress"/>. Must be disposed, because the zstd decoder holds unmanaged memory.
+/// <see cref="Codecs.Decompress"/>. Must be disposed, because two decoders hold unmanaged memory.
 /// </summary>
 /// <remarks>
-/// The caller drops consumed bytes from the start of the output, but keeps the last
-/// <see cref="HistoryBytes"/> for gzip's back-references. Other memory use depends on the codec's largest
+/// The caller may drop bytes from the output between steps. Other memory use depends on the codec's largest
 /// block. It is up to 128 MiB for a zstd window, and 22 times the input for a raw snappy block.
 /// </remarks>
 internal unsafe ref struct StreamDecompressor
 {
-    public const int HistoryBytes = 32 * 1024;
-
     private const int PieceBytes = 256 * 1024;
 
     private readonly CompressionCodec _codec;
     private readonly ByteBuffer _output;
     private readonly bool _isFramed;       // snappy: the input has xerial framing
     private readonly ZSTD_DCtx_s* _context;    // null unless the codec is zstd
+    private readonly GZipDecoder? _gzip;       // null unless the codec is gzip
     private ReadOnlySpan<byte> _input;     // zstd: the frames after the current one
     private ReadOnlySpan<byte> _frame;     // zstd: the rest of the current frame
     private bool _isInFrame;               // zstd: inside a frame; lz4: the header was valid
     private Lz4Frame _lz4;
-    private GzipPieces _gzip;
 
     /// <summary>The codec must not be None.</summary>
     public StreamDecompressor(CompressionCodec codec, ReadOnlySpan<byte> input, ByteBuffer output)
@@ -37,7 +35,7 @@ internal unsafe ref struct StreamDecompressor
         _input = input;
         _output = output;
         _isFramed = codec == CompressionCodec.Snappy && SnappyCodec.IsFramed(input);
-        _gzip = codec == CompressionCodec.Gzip ? new GzipPieces(input, output, PieceBytes) : default;
+        _gzip = codec == CompressionCodec.Gzip ? new GZipDecoder() : null;
         _context = codec == CompressionCodec.Zstd ? Methods.ZSTD_createDCtx() : null;
         _isInFrame = codec == CompressionCodec.Lz4 && Lz4Frame.TryBegin(ref _input, out _lz4);
     }
@@ -50,7 +48,7 @@ internal unsafe ref struct StreamDecompressor
     /// </summary>
     public DecompressStatus? Step() => _codec switch
     {
-        CompressionCodec.Gzip => _gzip.Step(),
+        CompressionCodec.Gzip => GzipCodec.Step(_gzip!, ref _input, _output, PieceBytes),
         CompressionCodec.Snappy when _isFramed => SnappyCodec.Step(ref _input, _output, LengthMax),
         CompressionCodec.Snappy => SnappyBlock.Decompress(_input, _output, LengthMax),
         CompressionCodec.Lz4 when !_isInFrame => DecompressStatus.Corrupt,
@@ -59,16 +57,9 @@ internal unsafe ref struct StreamDecompressor
         _ => throw new InvariantException($"codec {(int)_codec} does not exist"),
     };
 
-    /// <summary>Drops the first <paramref name="count"/> bytes of the output.</summary>
-    public void DropFirst(int count)
-    {
-        Invariant.Assert(_output.Length - count >= HistoryBytes);
-        _output.DropFirst(count);
-        _gzip.OnDropped(count);
-    }
-
     public readonly void Dispose()
     {
+        _gzip?.Dispose();
         if (_context != null)
         {
             _ = Methods.ZSTD_freeDCtx(_context);

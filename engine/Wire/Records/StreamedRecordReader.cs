@@ -279,12 +279,8 @@ internal ref struct StreamedRecordReader : IRecordSource
 
     private void UnpackPiece()
     {
-        var readBytes = Math.Min(_at, _window.Length - StreamDecompressor.HistoryBytes);
-        if (readBytes > 0)
-        {
-            _packed.DropFirst(readBytes);
-            _at -= readBytes;
-        }
+        _window.DropFirst(_at);
+        _at = 0;
         var before = _window.Length;
         var status = _packed.Step();
         _unpackedBytes += _window.Length - before;

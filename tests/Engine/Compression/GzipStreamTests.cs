@@ -8,7 +8,7 @@ using Xunit;
 namespace Testbed.Tests.Engine.Compression;
 
 /// <summary>
-/// Our inflater against the framework's, and the parts of a member that the framework does not write.
+/// The gzip codec against GZipStream, and the parts of a member that GZipStream does not write.
 /// </summary>
 public sealed class GzipStreamTests
 {

@@ -59,19 +59,13 @@ public sealed class StreamDecompressorTests
         var pool = new BufferPool(retainedBytesMax: 0, poison: true);
         var output = new ByteBuffer(pool);
         var unpacked = new List<byte>();
-        var readBytes = 0;    // of the output
         DecompressStatus? status = null;
         var stream = new StreamDecompressor(codec, packed, output);
         while (status is null)
         {
             status = stream.Step();
-            unpacked.AddRange(output.Written[readBytes..]);
-            readBytes = output.Length;
-            if (readBytes > StreamDecompressor.HistoryBytes)
-            {
-                stream.DropFirst(readBytes - StreamDecompressor.HistoryBytes);
-                readBytes = output.Length;
-            }
+            unpacked.AddRange(output.Written);
+            output.DropFirst(output.Length);
         }
         stream.Dispose();
         output.Release();

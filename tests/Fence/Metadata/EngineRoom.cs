@@ -42,9 +42,10 @@ internal sealed record EngineRoom(
     private static readonly string[] Codecs =
     [
         "System.IO.Stream", "System.IO.MemoryStream", "System.IO.SeekOrigin",
-        "System.IO.InvalidDataException", "System.IO.Hashing.Crc32", "System.IO.Hashing.XxHash32",
+        "System.IO.InvalidDataException", "System.IO.Hashing.XxHash32",
         "System.IO.Hashing.NonCryptographicHashAlgorithm",
-        "System.IO.Compression.GZipStream", "System.IO.Compression.CompressionMode",
+        "System.IO.Compression.GZipStream", "System.IO.Compression.GZipDecoder",
+        "System.IO.Compression.CompressionMode",
         "System.IO.Compression.CompressionLevel", "System.IO.Compression.ZLibCompressionOptions",
         "Snappier.Snappy", "K4os.Compression.LZ4.LZ4Codec", "K4os.Compression.LZ4.LZ4Level",
         "ZstdSharp.Unsafe.Methods", "ZstdSharp.Unsafe.ZSTD_ErrorCode", "ZstdSharp.Unsafe.ZSTD_DCtx_s",
