@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Testbed.Models.Groups;
 
 namespace Testbed.Models.Transactions;
 

@@ -1,7 +1,6 @@
 using System;
 using System.Runtime.InteropServices;
 using Testbed.Foundation;
-using Testbed.Models.Groups;
 
 namespace Testbed.Models.Transactions;
 

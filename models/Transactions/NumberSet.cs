@@ -1,9 +1,9 @@
 using System.Collections.Generic;
 using System.Numerics;
 
-namespace Testbed.Models.Groups;
+namespace Testbed.Models.Transactions;
 
-/// <summary>A bit set of member or partition numbers from 0 to 30.</summary>
+/// <summary>A bit set of transaction or partition numbers from 0 to 30.</summary>
 internal readonly record struct NumberSet(uint Bits)
 {
     public int Count => BitOperations.PopCount(Bits);
@@ -23,7 +23,7 @@ internal readonly record struct NumberSet(uint Bits)
         }
     }
 
-    /// <summary>Always returns false for -1, which stands for no member.</summary>
+    /// <summary>Always returns false for -1, which stands for none.</summary>
     public bool Has(int number) => number >= 0 && ((Bits >> number) & 1) != 0;
 
     public NumberSet With(int number) => new(Bits | (1u << number));
@@ -33,9 +33,6 @@ internal readonly record struct NumberSet(uint Bits)
     public NumberSet Union(NumberSet other) => new(Bits | other.Bits);
 
     public NumberSet Except(NumberSet other) => new(Bits & ~other.Bits);
-
-    /// <summary>Returns the intersection.</summary>
-    public NumberSet Common(NumberSet other) => new(Bits & other.Bits);
 
     public override string ToString() => $"[{string.Join(' ', All)}]";
 }
