@@ -138,7 +138,7 @@ internal static class PlantedProcedureBugs
 
         // The brokers tell their ends one after another, while commits go on.
         new("backup-cut-without-a-hold", ["V13"], [
-            new("engine/Node/Requests/Admin/BackupCuts.cs", "(id, true)", "(id, false)"),
+            new("engine/Node/Backups/BackupCuts.cs", "(id, true)", "(id, false)"),
         ]) { Replicas = 3 },
     ];
 }

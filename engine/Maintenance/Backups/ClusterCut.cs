@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
-using Testbed.Node.Requests;
+using Testbed.Node.Backups;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Maintenance.Backups;

@@ -3,8 +3,8 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Maintenance.Queries;
+using Testbed.Node.Backups;
 using Testbed.Node.Controller;
-using Testbed.Node.Requests;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 

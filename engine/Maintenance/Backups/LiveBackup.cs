@@ -3,7 +3,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Maintenance.Queries;
-using Testbed.Node.Requests;
+using Testbed.Node.Backups;
 
 namespace Testbed.Maintenance.Backups;
 

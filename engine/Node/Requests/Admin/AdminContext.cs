@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using Testbed.Log;
+using Testbed.Node.Backups;
 using Testbed.Node.Metadata;
 using Testbed.Node.Placement;
 using Testbed.Node.Repairs;

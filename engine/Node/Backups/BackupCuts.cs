@@ -7,7 +7,7 @@ using Testbed.Node.Replication;
 using Testbed.Node.Serving;
 using Testbed.Wire.Messages;
 
-namespace Testbed.Node.Requests;
+namespace Testbed.Node.Backups;
 
 /// <summary>A broker's part in the cut of a backup.</summary>
 /// <remarks>
