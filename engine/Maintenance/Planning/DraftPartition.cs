@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Foundation;
 
 namespace Testbed.Maintenance.Planning;
 
@@ -74,6 +75,7 @@ internal sealed class DraftPartition
         var added = new Queue<DraftReplica>(_replicas.Where(one => IndexOf(_original, one.Broker) < 0));
         var ordered = Array.ConvertAll(
             _original, one => IndexOf(one.Broker) is >= 0 and var index ? _replicas[index] : added.Dequeue());
+        Invariant.Assert(added.Count == 0);    // the number of replicas stays
         return Layout with
         {
             Replicas = Array.ConvertAll(
@@ -104,6 +106,7 @@ internal sealed class DraftPartition
     {
         replica.Broker.Bytes += sign * replica.SizeBytes;
         replica.Broker.ReplicaCount += sign;
+        Invariant.Assert(replica.Broker.ReplicaCount >= 0);
         if (replica.Directory is { } directory)
         {
             directory.Bytes += sign * replica.SizeBytes;

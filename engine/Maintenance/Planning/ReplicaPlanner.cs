@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using Testbed.Foundation;
 using Testbed.Maintenance.Queries;
 
 namespace Testbed.Maintenance.Planning;
@@ -40,6 +41,7 @@ internal static class ReplicaPlanner
         {
             new ByteLeveler(chosen, members).Level(goal.TolerancePercent);
         }
+        Invariant.Assert(chosen.TrueForAll(static one => !one.Replicas.Any(it => it.Broker.IsDrained)));
         var after = partitions.ConvertAll(static one => one.Result());
         var open = Enumerable.Range(0, after.Count).Where(index => partitions[index].HasNewBroker
             || (goal.IsByCount && partitions[index] is { IsLight: true, CanComplete: true }));

@@ -120,6 +120,7 @@ internal sealed class DiskProcedure(ProcedureRun run, HealthWaits health, Proced
         }
         run.Note($"if the disk has __cluster_metadata-0, all log directories of node {node} must be emptied; "
             + "other nodes have their data");
+        Invariant.Assert(!_hasLastCopy);
         await run.Commands.Run(NodeAction.ReplaceDisk, node);
 
         // Without this note, the next run would only replace the disk once more.

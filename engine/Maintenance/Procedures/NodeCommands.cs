@@ -99,6 +99,8 @@ internal sealed class NodeCommands(ProcedureRun run, INodeControl nodes)
     /// <summary>Runs a command for a stopped node.</summary>
     public async EngineTask Run(NodeAction action, int node)
     {
+        Invariant.Assert(action is not (NodeAction.Stop or NodeAction.Start));
+        Invariant.Assert(run.Options.IsDryRun || _stopped.Contains(node));
         HasOverwritten |= action is NodeAction.ReplaceDisk or NodeAction.Restore;
         if (await Attempt(action, node) is { } failure)
         {
@@ -107,7 +109,11 @@ internal sealed class NodeCommands(ProcedureRun run, INodeControl nodes)
     }
 
     /// <summary>Leaves a node stopped for good.</summary>
-    public void Release(int node) => _owed.Remove(node);
+    public void Release(int node)
+    {
+        Invariant.Assert(run.Options.IsDryRun || _stopped.Contains(node));
+        _owed.Remove(node);
+    }
 
     /// <summary>Starts the owed nodes after a failure.</summary>
     public async EngineTask StartOwed()
@@ -158,6 +164,7 @@ internal sealed class NodeCommands(ProcedureRun run, INodeControl nodes)
 
     private async EngineTask TryStart(int node)
     {
+        Invariant.Assert(!HasOverwritten);
         try
         {
             await Start(node);

@@ -22,6 +22,7 @@ internal sealed class ProcedureRun(
     private readonly Prng _random = queries.Shard.Random("maintenance");
     private readonly SortedSet<string> _notes = new(StringComparer.Ordinal);
     private NodeCommands? _commands;
+    private bool _isClaiming;    // a second claim of the same run would wait for the first
 
     public ClusterQueries Queries => queries;
 
@@ -116,6 +117,8 @@ internal sealed class ProcedureRun(
         {
             return await work(null);
         }
+        Invariant.Assert(!_isClaiming);
+        _isClaiming = true;
         var claim = new ClusterClaim(queries, Claims, procedure, node);
         var owner = $"{_random.NextUuid()}";
         try
@@ -134,16 +137,25 @@ internal sealed class ProcedureRun(
             await claim.End(isFinished: false);
             throw;
         }
+        finally
+        {
+            _isClaiming = false;
+        }
     }
 
     /// <summary>Stores the step, and makes sure that no other procedure has taken over.</summary>
-    public EngineTask RequireClaim(ClusterClaim? claim, ClaimStep step, string? detail = null) => Until(
-        ClaimStore.LeaseMs,
-        StopCause.Busy,
-        "stopped, because another procedure may have taken over. Run this one again",
-        async () => claim is null || (await claim.Note(step, detail) && claim.IsSafe)
-            ? null
-            : "the cluster does not confirm the claim");
+    public EngineTask RequireClaim(ClusterClaim? claim, ClaimStep step, string? detail = null)
+    {
+        Invariant.Assert(options.IsDryRun == claim is null);
+        Invariant.Assert(options.IsDryRun || _isClaiming);
+        return Until(
+            ClaimStore.LeaseMs,
+            StopCause.Busy,
+            "stopped, because another procedure may have taken over. Run this one again",
+            async () => claim is null || (await claim.Note(step, detail) && claim.IsSafe)
+                ? null
+                : "the cluster does not confirm the claim");
+    }
 
     /// <summary>Returns the nodes at which a run of the procedure is unfinished.</summary>
     public async EngineTask<List<int>> Unfinished(string procedure) =>

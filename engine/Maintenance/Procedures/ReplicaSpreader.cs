@@ -140,6 +140,7 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
     private EngineTask PutBackThrottles() =>
         run.Until(ProcedureRun.StepMs, StopCause.Refused, "cannot put back the throttles", async () =>
         {
+            Invariant.Assert(!run.Options.IsDryRun);
             await _throttles.PutBack(await health.LookOnce());
             return null;
         });
@@ -232,6 +233,7 @@ internal sealed class ReplicaSpreader(ProcedureRun run, HealthWaits health)
     /// <summary>Returns the refused moves.</summary>
     private async EngineTask<List<PartitionOutcome>> Begin(LayoutSurvey before, Targets targets)
     {
+        Invariant.Assert(!run.Options.IsDryRun);
         var moves =
             from it in targets
             let present = before.Partitions[it.Key].Replicas

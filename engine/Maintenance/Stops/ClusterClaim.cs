@@ -43,6 +43,7 @@ internal sealed class ClusterClaim(ClusterQueries queries, ClaimStore store, str
     /// <exception cref="MaintenanceException">The cluster does not answer, or denies it.</exception>
     public async EngineTask<string?> TryTake(string owner, Prng random)
     {
+        Invariant.Assert(!_isOver);
         var entries = await store.Read();
         var began = _shard.Now;
         if (Rival(entries, owner, began) is { } busy)
@@ -78,7 +79,9 @@ internal sealed class ClusterClaim(ClusterQueries queries, ClaimStore store, str
     /// </summary>
     public async EngineTask<bool> Note(ClaimStep step, string? detail = null)
     {
-        _own = _own! with { Step = step, Detail = detail ?? _own.Detail };
+        Invariant.Assert(_own is not null);
+        Invariant.Assert(!_isOver);
+        _own = _own with { Step = step, Detail = detail ?? _own.Detail };
         var isStored = await Write() == ErrorCode.None;
         if (isStored)
         {
@@ -157,7 +160,8 @@ internal sealed class ClusterClaim(ClusterQueries queries, ClaimStore store, str
 
     private async EngineTask<ErrorCode> Write()
     {
-        var (entry, began) = (_own = _own! with { Beat = _own.Beat + 1 }, _shard.Now);
+        Invariant.Assert(_own is not null);
+        var (entry, began) = (_own = _own with { Beat = _own.Beat + 1 }, _shard.Now);
         _written.RemoveAll(it => it.Name == entry.Name);
         _written.Add(entry);
         var error = await store.Write(entry);
