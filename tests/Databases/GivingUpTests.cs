@@ -5,6 +5,9 @@ using Confluent.Kafka;
 using Npgsql;
 using StackExchange.Redis;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Scenarios;
+using Testbed.Testing.Simulation.Search;
 using Xunit;
 
 namespace Testbed.Tests.Databases;

@@ -4,7 +4,7 @@ using System.Linq;
 using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
 using System.Text;
-using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Programs;
 using Xunit;
 
 namespace Testbed.Tests.Programs;

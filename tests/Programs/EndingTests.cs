@@ -4,6 +4,9 @@ using System.Linq;
 using System.Runtime.CompilerServices;
 using Confluent.Kafka;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Programs;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Threads;
 using Xunit;
 
 namespace Testbed.Tests.Programs;

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using Habits;
 using Testbed.Foundation;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Runs;
 using Xunit;
 
 namespace Testbed.Tests.Programs;

@@ -6,6 +6,7 @@ using System.Threading;
 using Confluent.Kafka;
 using KafkaTests.Worker;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Search;
 using Testbed.Tests.Shared;
 using Xunit;
 

@@ -1,5 +1,6 @@
 using System.Linq;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Search;
 using Testbed.Tests.Shared;
 using Xunit;
 using Xunit.Abstractions;

@@ -1,5 +1,8 @@
 using System.Linq;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Races;
+using Testbed.Testing.Simulation.Scenarios;
+using Testbed.Testing.Simulation.Search;
 using Testbed.Tests.Shared;
 using Xunit;
 using Xunit.Abstractions;

@@ -3,7 +3,7 @@ using System.Linq;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Habits;
-using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Programs;
 using Xunit;
 
 namespace Testbed.Tests.Programs;

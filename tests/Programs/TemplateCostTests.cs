@@ -1,6 +1,7 @@
 using Confluent.Kafka;
 using KafkaTests.Worker;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Search;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -1,6 +1,6 @@
 using System;
 using System.Threading;
-using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Threads;
 using Xunit;
 
 namespace Testbed.Tests.Testing;

@@ -1,5 +1,8 @@
 using System;
 using System.Threading.Tasks;
+using Testbed.Testing.Simulation.Capture;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Threads;
 
 namespace Testbed.Testing.Simulation;
 

@@ -1,5 +1,6 @@
 using System;
 using System.Text.Json;
+using Testbed.Testing.Simulation.Json;
 
 namespace Testbed.Testing.Simulation;
 

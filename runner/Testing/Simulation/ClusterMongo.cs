@@ -1,5 +1,8 @@
 using System;
 using System.Linq;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Servers;
+using Testbed.Testing.Simulation.Threads;
 
 namespace Testbed.Testing.Simulation;
 

@@ -1,4 +1,6 @@
 using System;
+using Testbed.Testing.Simulation.Clients;
+using Testbed.Testing.Simulation.Runs;
 
 namespace Testbed.Testing.Simulation;
 

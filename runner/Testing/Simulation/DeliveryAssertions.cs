@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Testbed.Testing.Simulation.Scenarios;
 
 namespace Testbed.Testing.Simulation;
 

@@ -1,6 +1,7 @@
 using System;
 using System.Threading.Tasks;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
 
 namespace Testbed.Testing.Simulation;
 

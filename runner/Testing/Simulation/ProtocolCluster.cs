@@ -4,6 +4,8 @@ using System.Runtime.CompilerServices;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Protocols;
+using Testbed.Testing.Simulation.Runs;
 
 namespace Testbed.Testing.Simulation;
 

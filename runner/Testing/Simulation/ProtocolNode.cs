@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Protocols;
 
 namespace Testbed.Testing.Simulation;
 

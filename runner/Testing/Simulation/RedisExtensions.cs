@@ -1,4 +1,6 @@
 using System;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Servers;
 
 namespace Testbed.Testing.Simulation;
 

@@ -3,6 +3,9 @@ using System.Collections.Generic;
 using System.Threading;
 using Confluent.Kafka;
 using Microsoft.Extensions.Logging;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Clients;
+using Testbed.Testing.Simulation.Threads;
 
 namespace Testbed.Testing.Simulation;
 

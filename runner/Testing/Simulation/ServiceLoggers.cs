@@ -1,5 +1,6 @@
 using System;
 using Microsoft.Extensions.Logging;
+using Testbed.Testing.Simulation.Calls;
 
 namespace Testbed.Testing.Simulation;
 

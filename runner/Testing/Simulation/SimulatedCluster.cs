@@ -4,6 +4,11 @@ using System.Linq;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Hazards;
+using Testbed.Testing.Simulation.Http;
+using Testbed.Testing.Simulation.Programs;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Threads;
 
 namespace Testbed.Testing.Simulation;
 

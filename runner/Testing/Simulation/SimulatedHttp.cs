@@ -5,6 +5,8 @@ using System.Net.Http;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Http;
 
 namespace Testbed.Testing.Simulation;
 

@@ -2,6 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Programs;
+using Testbed.Testing.Simulation.Servers;
+using Testbed.Testing.Simulation.Threads;
 
 namespace Testbed.Testing.Simulation;
 

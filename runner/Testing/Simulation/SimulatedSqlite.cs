@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Testing.Simulation.Programs;
+using Testbed.Testing.Simulation.Servers;
 
 namespace Testbed.Testing.Simulation;
 

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Search;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
-using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Matching;
 using Xunit;
 using static Testbed.Tests.Databases.Captured;
 

@@ -7,6 +7,10 @@ using System.Threading.Tasks;
 using Confluent.Kafka;
 using Npgsql;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Scenarios;
+using Testbed.Testing.Simulation.Search;
+using Testbed.Testing.Simulation.Servers;
 using Xunit;
 
 namespace Testbed.Tests.Databases;

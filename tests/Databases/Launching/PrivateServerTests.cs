@@ -7,7 +7,7 @@ using System.Runtime.Versioning;
 using Dapper;
 using Npgsql;
 using StackExchange.Redis;
-using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Servers;
 using Testbed.Tests.Shared;
 using Xunit;
 

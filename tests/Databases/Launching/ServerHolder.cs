@@ -1,6 +1,6 @@
 using System;
 using System.IO;
-using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Servers;
 
 namespace Testbed.Tests.Databases;
 

@@ -3,6 +3,7 @@ using Bookkeeper;
 using Confluent.Kafka;
 using Testbed.Testing.Common;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Search;
 using Xunit;
 using Xunit.Abstractions;
 

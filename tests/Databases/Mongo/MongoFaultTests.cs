@@ -7,6 +7,8 @@ using MongoDB.Bson;
 using MongoDB.Driver;
 using Testbed.Testing.Common;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Scenarios;
+using Testbed.Testing.Simulation.Search;
 using Xunit;
 
 namespace Testbed.Tests.Databases;

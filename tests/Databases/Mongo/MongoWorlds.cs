@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using MongoDB.Driver;
 using Testbed.Testing.Common;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Servers;
 
 namespace Testbed.Tests.Databases;
 

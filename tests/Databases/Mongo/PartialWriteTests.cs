@@ -5,6 +5,8 @@ using System.Threading.Tasks;
 using MongoDB.Bson;
 using MongoDB.Driver;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Scenarios;
+using Testbed.Testing.Simulation.Search;
 using Xunit;
 
 namespace Testbed.Tests.Databases;

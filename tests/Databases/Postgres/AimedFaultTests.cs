@@ -6,6 +6,9 @@ using System.Net.Sockets;
 using System.Threading.Tasks;
 using Npgsql;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Scenarios;
+using Testbed.Testing.Simulation.Search;
 using Xunit;
 
 namespace Testbed.Tests.Databases;

@@ -2,6 +2,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using Npgsql;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Runs;
 using Xunit;
 
 namespace Testbed.Tests.Databases;

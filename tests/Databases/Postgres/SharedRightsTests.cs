@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using Npgsql;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Servers;
 using Xunit;
 
 namespace Testbed.Tests.Databases;

@@ -1,5 +1,5 @@
 using System.Linq;
-using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Servers;
 using Xunit;
 
 namespace Testbed.Tests.Databases;

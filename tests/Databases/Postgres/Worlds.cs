@@ -5,6 +5,8 @@ using System.Reflection;
 using System.Threading.Tasks;
 using Testbed.Foundation;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Servers;
 using Xunit;
 
 namespace Testbed.Tests.Databases;

@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Servers;
 using Xunit;
 
 namespace Testbed.Tests.Databases;

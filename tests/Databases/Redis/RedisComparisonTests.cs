@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Testbed.Foundation;
-using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Servers;
 using Xunit;
 
 namespace Testbed.Tests.Databases;

@@ -1,7 +1,8 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
-using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Servers;
 using Xunit;
 
 namespace Testbed.Tests.Databases;

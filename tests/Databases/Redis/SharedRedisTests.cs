@@ -1,7 +1,7 @@
 using System;
 using System.IO;
 using System.Linq;
-using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Servers;
 using Testbed.Tests.Shared;
 using Xunit;
 

@@ -19,13 +19,31 @@ internal sealed class FolderCycles
     private FolderCycles(string folder) => _folder = folder + "/";
 
     /// <summary>Describes the shortest cycle through each subfolder, with one use for each step.</summary>
-    public static IReadOnlyList<string> In(string folder, IEnumerable<TidyFile> files)
+    public static IReadOnlyList<string> In(string folder, IEnumerable<TidyFile> files) =>
+        Of(folder, files).Cycles();
+
+    /// <summary>
+    /// Describes the cycles, and each use of a subfolder that stands higher in the table of the README.
+    /// </summary>
+    public static IReadOnlyList<string> AgainstReadme(string folder, IEnumerable<TidyFile> files)
+    {
+        var graph = Of(folder, files);
+        var readme = files.Single(file => file.Path == $"{folder}/README.md");
+        var order = readme.Text.Split('\n').Where(line => line.StartsWith("| `"))
+            .SelectMany(row => row.Split('|')[1].Split('`'))
+            .Where(name => name.Split('/') is [_, ""])
+            .Select(name => name[..^1])
+            .ToList();
+        return [.. graph.Cycles(), .. graph.Against(order)];
+    }
+
+    private static FolderCycles Of(string folder, IEnumerable<TidyFile> files)
     {
         var graph = new FolderCycles(folder);
         graph.Read([.. files
             .Where(file => file.IsCode && file.Path.StartsWith(graph._folder))
             .Select(file => file.Syntax.SyntaxTree)]);
-        return graph._firstUses.Count == 0 ? [$"{folder} has no parts that use each other"] : graph.Cycles();
+        return graph;
     }
 
     private void Read(List<SyntaxTree> trees)
@@ -74,7 +92,22 @@ internal sealed class FolderCycles
 
     private string PartOf(SyntaxTree tree) => tree.FilePath[_folder.Length..].Split('/')[0];
 
-    private List<string> Cycles() => _firstUses.Keys.Select(use => use.From).Distinct().Order()
+    private IEnumerable<string> Against(List<string> order)
+    {
+        var unlisted = _firstUses.Keys.SelectMany(use => new[] { use.From, use.To })
+            .Where(part => !part.EndsWith(".cs"))
+            .Except(order)
+            .Select(part => $"{_folder}README.md does not list {part}/");
+        return unlisted.Concat(
+            from use in _firstUses
+            where order.Contains(use.Key.To) && order.IndexOf(use.Key.To) < order.IndexOf(use.Key.From)
+            select $"{use.Value}, but {use.Key.To}/ stands above {use.Key.From}/ in {_folder}README.md");
+    }
+
+    private List<string> Cycles() =>
+        _firstUses.Count == 0 ? [$"{_folder} has no parts that use each other"] : ShortestCycles();
+
+    private List<string> ShortestCycles() => _firstUses.Keys.Select(use => use.From).Distinct().Order()
         .Where(part => !part.EndsWith(".cs"))
         .Select(ShortestCycle)
         .OfType<string[]>()

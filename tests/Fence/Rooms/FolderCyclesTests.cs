@@ -8,7 +8,6 @@ public class FolderCyclesTests
 {
     [Theory]
     [InlineData("engine/Node")]
-    [InlineData("engine/Maintenance")]
     [InlineData("sim")]
     [InlineData("runner")]
     [InlineData("runner/Commands")]
@@ -18,9 +17,31 @@ public class FolderCyclesTests
     [InlineData("runner/Operations")]
     [InlineData("runner/Server")]
     [InlineData("runner/Testing/Processes")]
-    [InlineData("runner/Testing/Simulation")]
     public void A_folder_has_no_cycle(string folder) =>
         Findings.AreNone(FolderCycles.In(folder, TidyFile.All));
+
+    [Theory]
+    [InlineData("engine/Maintenance")]
+    [InlineData("runner/Testing/Simulation")]
+    public void A_folder_uses_only_those_below_it_in_the_readme(string folder) =>
+        Findings.AreNone(FolderCycles.AgainstReadme(folder, TidyFile.All));
+
+    [Theory]
+    [InlineData("| `High/` | |\n| `Low/` | is used by `High/` |", null)]
+    [InlineData("| `Low/`, `High/` | |", "x/High/Top.cs uses Bottom, but Low/ stands above High/")]
+    [InlineData("| `High/` | |\n| `Low/Deep/` | |", "x/README.md does not list Low/")]
+    public void A_use_against_the_readme_is_found_without_a_cycle(string table, string? finding)
+    {
+        var findings = FolderCycles.AgainstReadme("x",
+        [
+            new("x/README.md", table),
+            new("x/High/Top.cs", "class Top : Bottom;"),
+            new("x/Low/Bottom.cs", "class Bottom;"),
+        ]);
+
+        Assert.Equal(finding is null ? 0 : 1, findings.Count);
+        Assert.All(findings, found => Assert.StartsWith(finding, found));
+    }
 
     [Theory]
     [InlineData("System.Collections.Generic.List<Top> _field;", "Top")]

@@ -39,7 +39,10 @@ internal sealed record Room(string Folder, string Namespace, IReadOnlyList<strin
             Layers = "",
         },
         new(Assertions, "Testbed.Testing.Assertions", []),
-        new(Simulation, "Testbed.Testing.Simulation", [Assertions, Common, "runner/Schemas"]),
+        new(Simulation, "Testbed.Testing.Simulation", [Assertions, Common, "runner/Schemas"])
+        {
+            Layers = "",
+        },
         new("runner/Testing/Xunit", "Testbed.Testing.Simulation", [Simulation]),
         new("runner/Testing/Xunit3", "Testbed.Testing.Simulation", [Simulation]),
         new("runner/Testing/Coyote", "Testbed.Testing.Coyote", ["sim"]),

@@ -1,5 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Testbed.Tests.Fence;
@@ -26,7 +28,7 @@ internal static class LayerRules
             return [];
         }
         var expected = Exceptions.FirstOrDefault(it => file.Path.StartsWith(it.Path)).Namespace
-            ?? room.NamespaceOf(file.Path);
+            ?? (IsForUsersOfSimulation(file) ? room.Namespace : room.NamespaceOf(file.Path));
         return file.Syntax.DescendantNodes().OfType<BaseNamespaceDeclarationSyntax>()
             .Where(space => space.Name.ToString() != expected)
             .Select(space => file.At(space, $"is in {space.Name}, not in {expected}"));
@@ -50,4 +52,10 @@ internal static class LayerRules
             .Where(name => !room.MayMention(name.ToString()) || NodePeers.MayNotUse(from, name.ToString()))
             .Select(name => file.At(name, $"uses {name}, which {from} may not"));
     }
+
+    /// <summary>A user's test reaches all public types of that package with one using directive.</summary>
+    private static bool IsForUsersOfSimulation(TidyFile file) =>
+        file.Path.StartsWith("runner/Testing/Simulation/")
+        && file.Syntax.DescendantNodes().OfType<BaseTypeDeclarationSyntax>()
+            .Any(type => type.Modifiers.Any(SyntaxKind.PublicKeyword));
 }

@@ -18,6 +18,10 @@ public class LayerRulesTests
     [InlineData("engine/Node/Node.cs", "namespace Testbed.Node;", 0)]
     [InlineData("engine/Node/Groups/A.cs", "namespace Testbed.Node.Groups;", 0)]
     [InlineData("engine/Node/Groups/A.cs", "namespace Testbed.Node;", 1)]
+    [InlineData("runner/Testing/Simulation/Runs/A.cs", "namespace Testbed.Testing.Simulation; class A;", 1)]
+    [InlineData("runner/Testing/Simulation/Runs/A.cs", "namespace Testbed.Testing.Simulation.Runs;", 0)]
+    [InlineData(
+        "runner/Testing/Simulation/Runs/A.cs", "namespace Testbed.Testing.Simulation; public class A;", 0)]
     [InlineData("tests/Engine/A.cs", "namespace Anything;", 0)]
     public void A_namespace_that_hides_the_room_is_found(string path, string text, int findings) =>
         Assert.Equal(findings, LayerRules.Namespaces(new TidyFile(path, text)).Count());

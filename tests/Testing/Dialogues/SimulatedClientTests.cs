@@ -1,6 +1,7 @@
 using System;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Threads;
 using Xunit;
 
 namespace Testbed.Tests.Testing.Dialogues;

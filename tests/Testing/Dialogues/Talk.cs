@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Clients;
 using Xunit;
 
 namespace Testbed.Tests.Testing.Dialogues;

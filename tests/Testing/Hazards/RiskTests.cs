@@ -4,6 +4,7 @@ using System.Linq;
 using Confluent.Kafka;
 using Testbed.Sim.Formats;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Search;
 using Testbed.Tests.Testing.Services;
 using Xunit;
 using Xunit.Abstractions;

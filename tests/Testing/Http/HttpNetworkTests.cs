@@ -7,6 +7,7 @@ using System.Net.Http;
 using System.Net.Sockets;
 using System.Threading.Tasks;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Http;
 using Xunit;
 
 namespace Testbed.Tests.Testing;

@@ -4,6 +4,7 @@ using System.Linq;
 using Confluent.Kafka;
 using Testbed.Sim.Plans;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Scenarios;
 using Xunit;
 
 namespace Testbed.Tests.Testing.Services;

@@ -1,6 +1,7 @@
 using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Search;
 using Xunit;
 
 namespace Testbed.Tests.Testing.Services;

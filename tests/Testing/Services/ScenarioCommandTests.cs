@@ -10,6 +10,7 @@ using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Testing.Coyote;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Scenarios;
 using Testbed.Tests.Shared;
 using Testbed.Tests.Testing.Examples;
 using Xunit;

@@ -1,6 +1,8 @@
 using System;
 using System.Linq;
 using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Scenarios;
+using Testbed.Testing.Simulation.Search;
 using Testbed.Tests.Shared;
 using Testbed.Tests.Testing.Examples;
 using Xunit;

@@ -1,4 +1,4 @@
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Accesses;
 
 /// <summary>The effect of an instruction on memory that threads may share.</summary>
 internal enum AccessKind

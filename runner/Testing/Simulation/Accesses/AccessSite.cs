@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Threading;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Accesses;
 
 /// <summary>
 /// An instruction of a program that uses memory which threads may share. Rewritten code names it by a string

@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Accesses;
 
 /// <summary>The last steps of one thread, for the story of a race.</summary>
 internal sealed class AccessTrail

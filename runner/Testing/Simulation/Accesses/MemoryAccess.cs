@@ -1,6 +1,6 @@
 using System.Collections;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Accesses;
 
 /// <summary>One execution of a site.</summary>
 /// <param name="owner">The object with the field, or the collection, lock, signal or client.</param>

@@ -1,6 +1,7 @@
 using System;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Accesses;
 
 /// <summary>
 /// Lists the types that two overlapping calls corrupt, so that the overlap itself fails a test. With any

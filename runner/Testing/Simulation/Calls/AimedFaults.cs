@@ -6,7 +6,7 @@ using Testbed.Sim;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>
 /// Counts the calls of a run, and starts the <see cref="AtCall"/> faults. Such a fault schedules nothing

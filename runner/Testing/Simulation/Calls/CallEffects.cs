@@ -6,9 +6,10 @@ using Testbed.Sim;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Threads;
 using Testbed.Wire;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>Carries out aimed faults. Unlike random faults, they outlast the plan's duration.</summary>
 internal sealed class CallEffects : IMessageWatcher

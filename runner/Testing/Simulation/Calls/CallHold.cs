@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>
 /// Keeps a write or a commit back until a rival has committed to the same rows, or waits for its locks.

@@ -5,7 +5,7 @@ using System.Text;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>The whole data of a call, of which its line in the journal shows only the beginning.</summary>
 /// <param name="call">The call, to which this object keeps no reference.</param>

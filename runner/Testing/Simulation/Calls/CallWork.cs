@@ -6,11 +6,11 @@ using Testbed.Foundation;
 using Testbed.Sim;
 using Testbed.Sim.Faults;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>
 /// Finds signs of work that the Kafka clients do not show: HTTP calls, database commits and slow starts. A
-/// service may show these signs forever, so <see cref="QuietCheck"/> waits for them only a limited time.
+/// service may show these signs forever, so <see cref="Runs.QuietCheck"/> waits only a limited time.
 /// </summary>
 internal sealed class CallWork(World world, FailingCalls failing, IReadOnlyList<IRunService> services)
 {

@@ -5,7 +5,7 @@ using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>Finds the calls that met no aimed fault, and the catch blocks that no run entered.</summary>
 internal sealed class CoverageGaps
@@ -15,7 +15,7 @@ internal sealed class CoverageGaps
 
     public HashSet<ICoveredProgram> Programs { get; } = [];
 
-    /// <summary>The places that <see cref="CatchBlocks"/> gives.</summary>
+    /// <summary>The places that <see cref="Programs.CatchBlocks"/> gives.</summary>
     public HashSet<string> EnteredCatches { get; } = [];
 
     /// <summary>The superusers that have used a PostgreSQL with row-level security.</summary>

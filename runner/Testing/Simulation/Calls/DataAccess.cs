@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>Describes what a request to a database server does, for the search and the story.</summary>
 /// <param name="Target">Names the operation without its values, as "insert into orders".</param>

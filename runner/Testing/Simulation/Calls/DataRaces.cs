@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>
 /// Observes which tables and keys the services of a run share, and tells each <see cref="CallHold"/> what

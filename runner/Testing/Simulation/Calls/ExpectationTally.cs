@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>Counts the statements of users that one run, or all runs of a test, have come across.</summary>
 internal sealed class ExpectationTally

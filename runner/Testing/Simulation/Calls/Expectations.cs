@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Testing.Assertions;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>Carries out the calls of <see cref="Expect"/> in one run.</summary>
 /// <param name="tally">Counts the names.</param>

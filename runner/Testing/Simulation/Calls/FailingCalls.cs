@@ -4,7 +4,7 @@ using Testbed.Foundation;
 using Testbed.Sim;
 using Testbed.Sim.Faults;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>Decides which calls fail without their effect, and remembers whom that has troubled.</summary>
 internal sealed class FailingCalls(World world, AimedFaults aimed, RunTally tally)

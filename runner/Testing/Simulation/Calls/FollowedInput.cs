@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>
 /// An input that a failed assertion names. Finds the calls that have carried it, through HTTP, databases,

@@ -1,6 +1,6 @@
 using Testbed.Sim.Faults;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>A database server, as the faults at its calls see it.</summary>
 internal interface ICalledServer

@@ -1,7 +1,7 @@
 using Testbed.Client;
 using Testbed.Foundation;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>A consumer that has called Consume, as faults and the search see it.</summary>
 internal interface IPollingConsumer

@@ -1,7 +1,7 @@
 using System;
 using Testbed.Foundation;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>A service over all its starts, as faults and servers see it.</summary>
 internal interface IRunService

@@ -3,7 +3,7 @@ using System.Linq;
 using Testbed.Sim.Recording;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>The story of a run, with the ways of the inputs that a failed assertion names.</summary>
 internal sealed class InputStory

@@ -7,7 +7,7 @@ using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>Reports writes and commits of Kafka clients to <see cref="ServiceCalls"/>.</summary>
 internal static class KafkaCalls

@@ -2,8 +2,10 @@ using System;
 using System.Text;
 using Confluent.Kafka;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Registry;
+using Testbed.Testing.Simulation.Stage;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>Puts the messages and errors of Confluent.Kafka into the words of a story.</summary>
 internal static class KafkaWords

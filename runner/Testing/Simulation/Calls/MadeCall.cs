@@ -1,7 +1,7 @@
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>A call that a fault could have hit. A replay finds its place again among these.</summary>
 internal sealed class MadeCall(ServiceCall call)

@@ -3,8 +3,10 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using Testbed.Sim;
+using Testbed.Testing.Simulation.Stage;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>
 /// One start of a service, of the test or of a registry, as its clients and servers see it. It has the parts

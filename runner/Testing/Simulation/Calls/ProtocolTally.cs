@@ -3,7 +3,7 @@ using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>Counts what the nodes of a protocol went through, in one run or in all runs.</summary>
 internal sealed class ProtocolTally

@@ -8,7 +8,7 @@ using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>Writes down the calls, rebalances and faults of a run in plain words, and counts them.</summary>
 internal sealed class RunJournal(

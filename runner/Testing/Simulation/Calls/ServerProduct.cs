@@ -1,7 +1,8 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>A kind of server that programs reach through a bridge.</summary>
 /// <param name="Name">The name in messages.</param>

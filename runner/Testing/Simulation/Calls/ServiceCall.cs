@@ -3,7 +3,7 @@ using Testbed.Foundation;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>One call of a service to Kafka, to an HTTP server or to a database.</summary>
 /// <param name="host">The caller.</param>

@@ -5,8 +5,9 @@ using Testbed.Foundation;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>
 /// Observes the calls of one start of a service. Writes them to the journal, and lets faults hit them.

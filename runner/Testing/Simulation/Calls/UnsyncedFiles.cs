@@ -4,8 +4,9 @@ using System.IO;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Sim;
+using Testbed.Testing.Simulation.Stage;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Calls;
 
 /// <summary>Lets a power cut damage the files that the programs of one run have not synced.</summary>
 /// <remarks>

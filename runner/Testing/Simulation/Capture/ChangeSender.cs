@@ -2,8 +2,11 @@ using System;
 using System.Text.RegularExpressions;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Clients;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>Writes a connector's records with the simulated producer, and creates their topics.</summary>
 internal sealed class ChangeSender(ProcessHost host, ConnectorOutput output) : IDisposable

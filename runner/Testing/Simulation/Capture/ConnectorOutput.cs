@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>The settings of a connector's producer, and of the topics that it creates (KIP-158).</summary>
 internal sealed class ConnectorOutput

@@ -3,8 +3,10 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text.RegularExpressions;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Servers;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>A connector's checked configuration. Each setting is read, harmless, or refused.</summary>
 internal sealed class ConnectorSetup

@@ -1,8 +1,11 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Servers;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>
 /// One start of a connector, on a fiber of its service. It begins at the saved offset, and so repeats what an

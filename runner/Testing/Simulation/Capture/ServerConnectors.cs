@@ -1,7 +1,8 @@
 using System;
 using System.Collections.Generic;
+using Testbed.Testing.Simulation.Stage;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>Knows the connectors of a run, and finds those that share a slot or a publication.</summary>
 internal sealed class ServerConnectors

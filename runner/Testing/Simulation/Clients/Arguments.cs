@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>Checks the arguments of client calls, with the exceptions of Confluent.Kafka.</summary>
 internal static class Arguments

@@ -1,8 +1,9 @@
 using System;
 using System.Runtime.CompilerServices;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// Lets virtual time pass in a loop of calls with a timeout of 0. Such a call waits for 1 ms. The wait grows

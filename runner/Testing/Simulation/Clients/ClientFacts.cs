@@ -4,8 +4,10 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Stage;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// Notes what the settings and requests of a run's Kafka clients show about hazards. It changes no run.

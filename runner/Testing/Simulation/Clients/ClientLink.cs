@@ -3,9 +3,11 @@ using System.Threading.Tasks;
 using Confluent.Kafka;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Threads;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The connections and the lifetime of one simulated client and of its dependent clients.</summary>
 internal sealed class ClientLink

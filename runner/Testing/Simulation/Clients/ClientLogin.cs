@@ -1,8 +1,9 @@
 using System;
 using Confluent.Kafka;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// Holds the SASL password or OAuth token of a client, and decides whether the brokers accept it. The

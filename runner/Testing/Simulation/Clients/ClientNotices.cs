@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 using Confluent.Kafka;
 using Testbed.Foundation;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>Calls the handlers of a client for errors, logs and statistics.</summary>
 internal sealed class ClientNotices(ClientLink link)

@@ -2,8 +2,10 @@ using System;
 using System.Collections.Generic;
 using Confluent.Kafka;
 using Testbed.Client;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Stage;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The limits that a test has set for the clients of its services.</summary>
 internal sealed class ClientTerms

@@ -9,7 +9,7 @@ using EnginePartition = Testbed.Foundation.TopicPartition;
 using Offset = Confluent.Kafka.Offset;
 using TopicPartition = Confluent.Kafka.TopicPartition;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>Converts between the types of Confluent.Kafka and those of Testbed's client library.</summary>
 internal static class ConfluentTypes

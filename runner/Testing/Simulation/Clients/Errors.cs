@@ -4,7 +4,7 @@ using System.Linq;
 using System.Text;
 using Confluent.Kafka;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// Creates errors that carry their text, because Confluent.Kafka would ask its native library.

@@ -1,7 +1,8 @@
 using System;
 using Confluent.Kafka;
+using Testbed.Testing.Simulation.Json;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// Chooses the default serializers: those of Confluent.Kafka, and for `host` JSON for all other types.

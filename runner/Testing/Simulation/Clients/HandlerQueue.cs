@@ -1,7 +1,8 @@
 using System;
 using System.Collections.Generic;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The calls of a client's handlers that are due. They run on fibers, in order.</summary>
 internal sealed class HandlerQueue(ServiceProcess process)

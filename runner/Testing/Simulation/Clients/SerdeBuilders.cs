@@ -3,7 +3,7 @@ using System.Linq;
 using System.Reflection;
 using Confluent.Kafka;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// Uses the builders of serializers and deserializers by reflection, because older versions of

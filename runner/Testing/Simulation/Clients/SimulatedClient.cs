@@ -2,7 +2,7 @@ using System;
 using System.Runtime.CompilerServices;
 using Confluent.Kafka;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The members that the simulated consumer, producer and admin client share.</summary>
 /// <param name="link">The connections.</param>

@@ -6,11 +6,12 @@ using System.Text;
 using System.Threading;
 using Confluent.Kafka;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Runs;
 using Testbed.Wire.Records;
 using ProducerRecord = Testbed.Client.ProducerRecord;
 using RawMessage = Confluent.Kafka.Message<byte[]?, byte[]?>;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Hazards;
 
 /// <summary>
 /// Writes the inputs of a hazard's topic one by one, and extra records between them. Each write blocks its

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Hazards;
 
 /// <summary>Takes the steps of a run's hazard. Use it on a fiber of the test.</summary>
 internal sealed class HazardPlayer(HazardScene scene, HazardFeed feed)

@@ -1,8 +1,9 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Runs;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Hazards;
 
 /// <summary>The hazard of a run, and what has become of it.</summary>
 internal sealed class HazardScene(ScenarioRun run, TestMachine machine, ScenarioHazard hazard)

@@ -3,8 +3,10 @@ using System.Linq;
 using Confluent.Kafka;
 using Testbed.Sim.Runs;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Clients;
+using Testbed.Testing.Simulation.Runs;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Hazards;
 
 /// <summary>Causes the hazard of a run among the first inputs of its topic.</summary>
 internal sealed class HazardWriter(HazardScene scene) : IInputWriter

@@ -4,9 +4,10 @@ using Testbed.Foundation;
 using Testbed.Sim;
 using Testbed.Sim.Plans;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Clients;
 using Testbed.Wire;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Hazards;
 
 /// <summary>
 /// Cuts a leader off from the other brokers just before it replicates a service's record, and then kills it.

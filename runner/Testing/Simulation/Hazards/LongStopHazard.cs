@@ -2,8 +2,9 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Hazards;
 
 /// <summary>
 /// Kills all services after one has handled a record, and before it commits that record. They start again

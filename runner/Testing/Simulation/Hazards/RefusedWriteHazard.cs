@@ -3,7 +3,7 @@ using Testbed.Sim;
 using Testbed.Testing.Common;
 using Testbed.Wire;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Hazards;
 
 /// <summary>
 /// Refuses the next Produce request of each service, and delays its connection. The service can then send

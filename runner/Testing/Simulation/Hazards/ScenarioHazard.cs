@@ -1,7 +1,7 @@
 using System;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Hazards;
 
 /// <summary>The hazard of one run. Its text is like "tombstone,orders".</summary>
 /// <param name="Kind">The hazard.</param>

@@ -1,8 +1,9 @@
 using System;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Runs;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Hazards;
 
 /// <summary>Stops, starts and awaits the services for a hazard. Use it on a fiber of the test.</summary>
 internal sealed class ServiceSteps(HazardScene scene)

@@ -3,7 +3,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Hazards;
 
 /// <summary>Changes the topic of a hazard as an operator would. Use it on a fiber of the test.</summary>
 internal sealed class TopicSteps(HazardScene scene, HazardFeed feed)

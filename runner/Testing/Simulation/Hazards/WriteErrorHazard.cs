@@ -3,8 +3,10 @@ using Confluent.Kafka;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Clients;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Hazards;
 
 /// <summary>
 /// Gives the first write of a service to one topic an error that no client retries. The cause ends soon, as

@@ -3,7 +3,7 @@ using System.Net.Http;
 using System.Threading;
 using System.Threading.Tasks;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>The time limit of one request, from its start to the end of its response.</summary>
 internal sealed class ClientDeadline(TimeProvider time, TimeSpan timeout, CancellationToken cancellation)

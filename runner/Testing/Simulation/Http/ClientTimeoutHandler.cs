@@ -3,7 +3,7 @@ using System.Net.Http;
 using System.Threading;
 using System.Threading.Tasks;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>The outermost handler of a client. Applies HttpClient.Timeout in virtual time.</summary>
 internal sealed class ClientTimeoutHandler(HttpMessageHandler inner) : DelegatingHandler(inner)

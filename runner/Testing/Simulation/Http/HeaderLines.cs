@@ -5,8 +5,9 @@ using System.Net;
 using System.Net.Http;
 using System.Net.Http.Headers;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>A copy of a message's headers, so that client and server share no object.</summary>
 internal sealed class HeaderLines(params HttpHeaders?[] sources)

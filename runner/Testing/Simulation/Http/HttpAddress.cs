@@ -1,7 +1,7 @@
 using System;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>A host name in lower case, and a port. A null port stands for all ports.</summary>
 internal readonly record struct HttpAddress(string Host, int? Port)

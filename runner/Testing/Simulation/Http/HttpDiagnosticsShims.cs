@@ -1,7 +1,8 @@
 using System.Net.Http;
 using System.Runtime.CompilerServices;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>
 /// Stores the handlers' properties for metrics and tracing. A program has its own copies of their types,

@@ -6,8 +6,10 @@ using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>Sends one request over the simulated network, and receives its response.</summary>
 internal sealed class HttpExchange(ProcessHost host, HttpRequestMessage request, HandlerSettings settings)

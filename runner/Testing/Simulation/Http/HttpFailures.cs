@@ -7,8 +7,9 @@ using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>Creates the exceptions that .NET's own HTTP handler throws, and failed responses.</summary>
 /// <remarks>

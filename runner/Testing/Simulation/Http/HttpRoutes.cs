@@ -8,8 +8,11 @@ using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Sim;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Stage;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>The name service and load balancer of a run.</summary>
 internal sealed class HttpRoutes(World world, IReadOnlyList<IRunService> all)

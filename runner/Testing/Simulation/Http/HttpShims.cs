@@ -2,8 +2,10 @@ using System;
 using System.Net.Http;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>
 /// Connects a program's HTTP clients to the simulated network. A client is changed at its use, and not at its

@@ -2,8 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>A destination of requests that outlives crashes: a service, or a fake of the test.</summary>
 internal sealed class HttpSite(NodeId machine, IRunService? service)

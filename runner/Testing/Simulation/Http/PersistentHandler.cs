@@ -5,7 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>Repeats a request until a server has answered it, as a patient user would.</summary>
 internal sealed class PersistentHandler(HttpMessageHandler inner) : DelegatingHandler(inner)

@@ -6,8 +6,11 @@ using Testbed.Node.Registry;
 using Testbed.Schemas;
 using Testbed.Sim.Clusters;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Registry;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>Serves the schema registry of one start of a broker over simulated HTTP.</summary>
 internal sealed class RegistryInstance

@@ -4,8 +4,9 @@ using System.Net.Http;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>The body of a response, which may still be arriving.</summary>
 internal sealed class ResponseBody : Stream

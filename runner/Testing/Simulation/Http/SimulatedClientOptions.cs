@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Net.Http;
+using Testbed.Testing.Simulation.Http;
 
 namespace Testbed.Testing.Simulation;
 

@@ -4,7 +4,7 @@ using System.Reflection;
 using System.Threading;
 using System.Threading.Tasks;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>Takes the place of an HttpClientHandler or SocketsHttpHandler, and obeys its settings.</summary>
 internal sealed class SimulatedHttpHandler(HttpMessageHandler real) : DelegatingHandler(real)

@@ -7,8 +7,9 @@ using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>Accepts the HTTP requests of one start of a service, or those of a fake.</summary>
 /// <remarks>

@@ -5,8 +5,10 @@ using System.Net.Http;
 using Testbed.Node.Registry;
 using Testbed.Sim;
 using Testbed.Sim.Clusters;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Stage;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>The schema registry of a run: a load balancer in front of the brokers that are up.</summary>
 /// <remarks>

@@ -3,8 +3,10 @@ using System.Net;
 using System.Net.Http;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>
 /// Accepts and drops what telemetry exporters send. Their requests meet no faults, and are no sign of work.

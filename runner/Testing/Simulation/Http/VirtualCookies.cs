@@ -5,7 +5,7 @@ using System.Linq;
 using System.Net;
 using System.Runtime.CompilerServices;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Http;
 
 /// <summary>Lets cookies expire in virtual time. A CookieContainer would read the real clock.</summary>
 internal static class VirtualCookies

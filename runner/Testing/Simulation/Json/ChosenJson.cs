@@ -1,7 +1,8 @@
 using System.Collections.Generic;
 using System.Text.Json;
+using Testbed.Testing.Simulation.Stage;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Json;
 
 /// <summary>The styles of JSON that the test of a run has chosen for its topics.</summary>
 internal sealed class ChosenJson

@@ -6,7 +6,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Json;
 
 /// <summary>Matches the names in JSON with the members of a type, in any naming style.</summary>
 internal static class JsonNames

@@ -5,7 +5,7 @@ using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Json;
 
 /// <summary>
 /// Finds the members of the test's types that no record had. A single record proves nothing, because some

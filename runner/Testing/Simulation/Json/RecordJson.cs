@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Confluent.Kafka;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Json;
 
 /// <summary>Writes keys and values as JSON with certain options, and reads them in any style.</summary>
 internal sealed record RecordJson

@@ -8,7 +8,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Json;
 
 /// <summary>
 /// Reads JSON as any service may have written it. First rewrites its names, enums and quoted values to the

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Matching;
 
 /// <summary>Creates regular expressions whose results depend on neither the culture nor real time.</summary>
 internal static class Regexes

@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Matching;
 
 /// <summary>
 /// Marks a public static method that rewritten code calls at its uses of certain members. A last parameter

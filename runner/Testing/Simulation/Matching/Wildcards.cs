@@ -1,7 +1,7 @@
 using System;
 using System.IO.Enumeration;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Matching;
 
 /// <summary>Matches names with patterns that have stars and alternatives, as in "Read*|Exists".</summary>
 internal static class Wildcards

@@ -2,8 +2,9 @@ using System;
 using System.IO;
 using System.Linq;
 using System.Text;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>The console of one start. Its lines go to the service's output and to the timeline.</summary>
 internal sealed class ProgramConsole(ProgramProcess process)

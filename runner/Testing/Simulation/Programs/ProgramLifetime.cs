@@ -6,8 +6,9 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Starts a program's Main method, delivers the signal to stop, and ends the process.</summary>
 internal sealed class ProgramLifetime(ProgramProcess process)

@@ -6,8 +6,10 @@ using System.IO.Hashing;
 using System.Linq;
 using System.Reflection;
 using System.Runtime.InteropServices;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// The state of the operating system and the runtime for one start of a program. The test has one too.

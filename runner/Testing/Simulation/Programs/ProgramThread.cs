@@ -2,8 +2,9 @@ using System.Collections.Generic;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Threading;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// A thread as a program sees it. The program holds a real Thread object that never starts, and fibers do

@@ -1,7 +1,8 @@
 using System.Collections.Generic;
 using System.Threading;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>The threads of one start of a program.</summary>
 internal sealed class ProgramThreads

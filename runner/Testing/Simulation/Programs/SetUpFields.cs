@@ -4,8 +4,12 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Reflection;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Stage;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Gives a test's rewritten copy the plain values that its set-up has stored in the original's static fields.

@@ -5,7 +5,7 @@ using Testbed.Sim;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Protocols;
 
 /// <summary>One start of a protocol's node. It queues the node's messages, and reports its steps.</summary>
 /// <remarks>

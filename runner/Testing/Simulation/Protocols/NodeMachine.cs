@@ -4,7 +4,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Sim;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Protocols;
 
 /// <summary>A node of a protocol over all its starts.</summary>
 internal sealed class NodeMachine(

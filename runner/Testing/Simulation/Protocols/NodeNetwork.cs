@@ -3,7 +3,7 @@ using Testbed.Foundation;
 using Testbed.Sim;
 using Testbed.Sim.Faults;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Protocols;
 
 /// <summary>
 /// Carries messages over the links of the simulated network, without the connections that would repair their

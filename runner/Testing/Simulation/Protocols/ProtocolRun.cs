@@ -7,8 +7,9 @@ using Testbed.Sim;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Protocols;
 
 /// <summary>The nodes of a test's own protocol in one run, with their network and their faults.</summary>
 internal sealed class ProtocolRun : IStepWatcher, IDiskWatcher

@@ -6,8 +6,9 @@ using Testbed.Sim;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Recording;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Protocols;
 
 /// <summary>Writes the steps of a protocol's nodes into the journal, and picks those of the story.</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Numerics;
 using Testbed.Sim.Faults;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Protocols;
 
 /// <summary>Counts the steps and timers of a run, from which the search learns where to aim.</summary>
 internal sealed class StepCensus

@@ -6,8 +6,9 @@ using Testbed.Sim;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Protocols;
 
 /// <summary>
 /// Starts and ends the <see cref="AtStep"/> faults of a run. Such a fault schedules nothing before it hits,

@@ -5,7 +5,7 @@ using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
 using static Testbed.Testing.Common.AimedFaultText;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Protocols;
 
 /// <summary>
 /// Puts an <see cref="AtStep"/> fault into a sentence, and into a part of a replay line. In

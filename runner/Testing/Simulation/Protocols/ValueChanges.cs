@@ -1,7 +1,7 @@
 using System;
 using System.Collections;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Protocols;
 
 /// <summary>
 /// Sums up how a message or a stored value differs from the one before it: which numbers have risen or

@@ -7,7 +7,7 @@ using System.Linq;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Protocols;
 
 /// <summary>
 /// Copies messages and stored values, so that no node can change them afterwards. It copies fields, because

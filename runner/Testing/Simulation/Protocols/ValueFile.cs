@@ -4,7 +4,7 @@ using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Sim;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Protocols;
 
 /// <summary>The named values of one start of a node, in a file on its simulated disk.</summary>
 /// <remarks>

@@ -6,7 +6,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Protocols;
 
 /// <summary>Shows messages and stored values. The text of a record would lack its lists' items.</summary>
 internal static class ValueWords

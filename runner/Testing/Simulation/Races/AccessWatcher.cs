@@ -4,8 +4,11 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Accesses;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Races;
 
 /// <summary>Carries out the holds of one start of a program, and notices their rivals.</summary>
 internal sealed class AccessWatcher : IThreadWatcher

@@ -2,8 +2,11 @@ using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Accesses;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Races;
 
 /// <summary>Writes the holds of one start of a program, and their rivals, to journal and timeline.</summary>
 internal sealed class HoldStory(ProcessHost host)

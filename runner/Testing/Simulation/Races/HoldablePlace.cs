@@ -5,8 +5,9 @@ using System.Linq;
 using System.Reflection;
 using System.Runtime.Loader;
 using System.Threading;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Races;
 
 /// <summary>
 /// Decides whether a hold of the calling thread would show only the program's own mistakes.

@@ -3,8 +3,11 @@ using System.Collections.Generic;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Accesses;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Races;
 
 /// <summary>
 /// Finds the accesses of one start of a program that may race. They conflict, lie close in time, share no

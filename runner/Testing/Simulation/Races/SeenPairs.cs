@@ -1,7 +1,8 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Accesses;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Races;
 
 /// <summary>The pairs of sites that may race in one run, each with the visit that came closest.</summary>
 internal sealed class SeenPairs

@@ -1,8 +1,11 @@
 using System.Collections.Generic;
 using Testbed.Sim.Exploring;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Accesses;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Races;
 
 /// <summary>
 /// Lets a strategy choose the next thread before each shared access, or let time pass. Each choice against

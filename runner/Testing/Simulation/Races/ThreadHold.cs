@@ -1,8 +1,10 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Accesses;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Races;
 
 /// <summary>One stop of a thread just before an access.</summary>
 internal sealed class ThreadHold(HeldThread fault, Fiber fiber, MemoryAccess access, Instant beganAt)

@@ -4,8 +4,10 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
+using Testbed.Testing.Simulation.Accesses;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Races;
 
 /// <summary>Counts the accesses of a run, and decides which of them its faults hold.</summary>
 internal sealed class ThreadHolds(Plan plan)

@@ -5,7 +5,7 @@ using System.Linq;
 using System.Reflection;
 using Testbed.Schemas;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Registry;
 
 /// <summary>
 /// Writes and reads the classes that avrogen and protoc generate, and Avro's GenericRecord. It uses

@@ -4,8 +4,9 @@ using System.Text.Json.Nodes;
 using System.Threading.Tasks;
 using Testbed.Node.Registry;
 using Testbed.Schemas;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Registry;
 
 /// <summary>A copy of one schema and its references, which converts data without the registry.</summary>
 internal sealed class KnownSchema(WriterSchema name)

@@ -5,8 +5,9 @@ using System.Text.Json.Nodes;
 using Confluent.Kafka;
 using Testbed.Node.Registry;
 using Testbed.Schemas;
+using Testbed.Testing.Simulation.Stage;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Registry;
 
 /// <summary>
 /// A copy of each schema whose id the registry has given to a client. The test and the story decode records

@@ -9,9 +9,9 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Testbed.Schemas;
-using static Testbed.Testing.Simulation.JsonNames;
+using static Testbed.Testing.Simulation.Json.JsonNames;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Registry;
 
 /// <summary>
 /// Converts between a test's plain objects and the JSON of a schema. Names match without regard to case and

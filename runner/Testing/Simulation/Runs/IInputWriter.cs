@@ -1,7 +1,8 @@
 using System.Collections.Generic;
 using Confluent.Kafka;
+using Testbed.Testing.Simulation.Clients;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Runs;
 
 /// <summary>Writes the inputs of one topic in the place of <see cref="InputFeed{TKey, TValue}"/>.</summary>
 internal interface IInputWriter

@@ -6,8 +6,9 @@ using System.Threading;
 using Confluent.Kafka;
 using Testbed.Sim.Plans;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Runs;
 
 /// <summary>Writes the records of one call of Produce, exactly once, and notes their places.</summary>
 internal sealed class InputFeed<TKey, TValue>(

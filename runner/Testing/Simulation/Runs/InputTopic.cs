@@ -1,4 +1,4 @@
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Runs;
 
 /// <summary>The first call of Produce that has records for a topic.</summary>
 /// <param name="Name">The name of the topic.</param>

@@ -1,8 +1,10 @@
 using System;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Servers;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Runs;
 
 /// <summary>Decides whether the cluster and the services have finished all their work.</summary>
 /// <remarks>

@@ -10,8 +10,15 @@ using Testbed.Sim.Plans;
 using Testbed.Sim.Recording;
 using Testbed.Sim.Runs;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Clients;
+using Testbed.Testing.Simulation.Http;
+using Testbed.Testing.Simulation.Protocols;
+using Testbed.Testing.Simulation.Races;
+using Testbed.Testing.Simulation.Stage;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Runs;
 
 /// <summary>One run of a test: the plan's cluster and faults, and the services that the test adds.</summary>
 internal sealed class ScenarioRun : IPlanRun, ITellingRun

@@ -2,8 +2,9 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Sim.Recording;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Runs;
 
 /// <summary>Makes the story of a simulated run.</summary>
 internal static class ScenarioStory

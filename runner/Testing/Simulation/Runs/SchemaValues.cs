@@ -2,8 +2,11 @@ using System;
 using Confluent.Kafka;
 using Testbed.Schemas;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Clients;
+using Testbed.Testing.Simulation.Json;
+using Testbed.Testing.Simulation.Registry;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Runs;
 
 /// <summary>
 /// Writes and reads the keys or the values of one topic for the test. Data without a schema has the default

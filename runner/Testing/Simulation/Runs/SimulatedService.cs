@@ -4,6 +4,10 @@ using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Foundation;
 using Testbed.Sim;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Programs;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Stage;
 
 namespace Testbed.Testing.Simulation;
 

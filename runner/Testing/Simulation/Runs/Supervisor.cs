@@ -4,8 +4,9 @@ using System.Net.Http;
 using Confluent.Kafka;
 using Testbed.Foundation;
 using Testbed.Sim;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Runs;
 
 /// <summary>
 /// Decides whether a service has ended because of a failed call, an outage, a slow call, a deployment or

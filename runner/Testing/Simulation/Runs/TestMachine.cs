@@ -6,9 +6,11 @@ using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Testbed.Foundation;
 using Testbed.Sim;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Programs;
 using Offset = Confluent.Kafka.Offset;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Runs;
 
 /// <summary>The machine on which the test creates topics, writes inputs and reads results.</summary>
 internal sealed class TestMachine

@@ -4,8 +4,11 @@ using System.Text.Json.Nodes;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 using Testbed.Node.Registry;
+using Testbed.Testing.Simulation.Http;
+using Testbed.Testing.Simulation.Json;
+using Testbed.Testing.Simulation.Registry;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Runs;
 
 /// <summary>The test's own use of the schema registry. Its requests are repeated during an outage.</summary>
 internal sealed class TestSchemas(TestMachine machine)

@@ -2,9 +2,10 @@ using System;
 using System.Linq;
 using System.Threading.Tasks;
 using Confluent.Kafka;
+using Testbed.Testing.Simulation.Stage;
 using Offset = Confluent.Kafka.Offset;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Runs;
 
 /// <summary>Deletes a topic or its records for the test, and retries while faults hit the brokers.</summary>
 internal sealed class TopicRemoval(TestMachine machine, string topic)

@@ -3,8 +3,10 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text.RegularExpressions;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Runs;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Scenarios;
 
 /// <summary>Finds the first input that was lost, repeated or overtaken.</summary>
 internal sealed class DeliveryCheck<TInput, TResult>(

@@ -4,8 +4,9 @@ using System.Linq;
 using System.Reflection;
 using FsCheck;
 using FsCheck.Fluent;
+using Testbed.Testing.Simulation.Clients;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Scenarios;
 
 /// <summary>Generates and shrinks the inputs of the type <see cref="Distinct{T}"/>.</summary>
 internal static class DistinctInputs

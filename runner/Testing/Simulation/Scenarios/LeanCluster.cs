@@ -3,7 +3,7 @@ using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Scenarios;
 
 /// <summary>Removes the work of a run's cluster that none of its faults needs.</summary>
 internal static class LeanCluster

@@ -4,7 +4,7 @@ using Testbed.Sim;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Scenarios;
 
 /// <summary>Makes the plan of a run of a test's own protocol.</summary>
 internal static class ProtocolPlan

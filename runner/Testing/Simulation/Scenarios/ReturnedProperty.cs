@@ -5,8 +5,10 @@ using FsCheck;
 using Microsoft.FSharp.Collections;
 using Microsoft.FSharp.Core;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Runs;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Scenarios;
 
 /// <summary>Lets FsCheck evaluate the property that a test has returned, once for the run.</summary>
 internal sealed class ReturnedProperty(ScenarioRun run) : IRunner

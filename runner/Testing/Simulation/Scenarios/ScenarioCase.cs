@@ -4,9 +4,13 @@ using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Hazards;
+using Testbed.Testing.Simulation.Protocols;
+using Testbed.Testing.Simulation.Races;
 using static Testbed.Testing.Common.AimedFaultText;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Scenarios;
 
 /// <summary>
 /// Selects one run of a test under given settings, and is short enough to paste. An example is

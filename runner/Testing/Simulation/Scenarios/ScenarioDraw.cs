@@ -7,7 +7,7 @@ using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using ApiKey = Testbed.Wire.ApiKey;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Scenarios;
 
 /// <summary>Generates the cluster and the faults of a test's run from a seed.</summary>
 internal static class ScenarioDraw

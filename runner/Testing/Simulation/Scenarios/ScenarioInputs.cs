@@ -11,8 +11,9 @@ using FsCheck.Fluent;
 using Testbed.Foundation;
 using Testbed.Sim.Formats;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Clients;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Scenarios;
 
 /// <summary>
 /// Generates the arguments of a test with FsCheck. A recipe such as "40/0.3/1.0" gives the size, and then

@@ -2,7 +2,7 @@ using System;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Scenarios;
 
 /// <summary>Replaces the constructor arguments that a test framework would supply.</summary>
 [SuppressMessage("Performance", "CA1852", Justification = "Proxies derive from it.")]

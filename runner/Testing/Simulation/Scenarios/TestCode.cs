@@ -6,8 +6,10 @@ using System.Linq;
 using System.Reflection;
 using Mono.Cecil;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Programs;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Scenarios;
 
 /// <summary>The facts about the code that a test can reach, which are read without running it.</summary>
 internal sealed class TestCode

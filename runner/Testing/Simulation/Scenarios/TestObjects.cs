@@ -4,8 +4,9 @@ using System.Linq;
 using System.Reflection;
 using System.Runtime.Loader;
 using System.Threading.Tasks;
+using Testbed.Testing.Simulation.Programs;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Scenarios;
 
 /// <summary>Creates, initializes and disposes the instance of a test's class for one run.</summary>
 internal sealed class TestObjects : IDisposable

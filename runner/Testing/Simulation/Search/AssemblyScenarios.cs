@@ -8,7 +8,7 @@ using Testbed.Sim.Formats;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Finds the tests of an assembly for the `testbed` program, which creates this class by name.

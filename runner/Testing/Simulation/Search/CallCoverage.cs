@@ -4,8 +4,9 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Remembers over all runs of a test which calls were seen, and how to reach them again. Only the search's

@@ -1,8 +1,10 @@
 using System.Collections.Generic;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>Tells the search about one call. Holds no reference to its run.</summary>
 /// <param name="call">The call.</param>

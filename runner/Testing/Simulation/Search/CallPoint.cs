@@ -3,8 +3,10 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>The facts about a call that decide which faults suit it. Holds no reference to its run.</summary>
 internal sealed class CallPoint

@@ -3,7 +3,7 @@ using Testbed.Foundation;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>One call of a run, with its traits in one <see cref="TraitTable"/>.</summary>
 /// <param name="Facts">The call.</param>

@@ -2,8 +2,10 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Removes faults, the order of events and tasks, and inputs, as long as a failure stays. Each removal

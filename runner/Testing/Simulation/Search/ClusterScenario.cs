@@ -9,6 +9,11 @@ using Testbed.Sim.Exploring;
 using Testbed.Sim.Formats;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
+using Testbed.Testing.Simulation.Programs;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Scenarios;
+using Testbed.Testing.Simulation.Search;
+using Testbed.Testing.Simulation.Threads;
 
 namespace Testbed.Testing.Simulation;
 

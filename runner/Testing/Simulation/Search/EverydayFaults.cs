@@ -2,8 +2,9 @@ using System;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>Rates and draws failures, outages, slow calls and deployments for one call.</summary>
 /// <param name="call">The call, to which this object keeps no reference.</param>

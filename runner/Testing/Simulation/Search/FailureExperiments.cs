@@ -4,8 +4,11 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Scenarios;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>Explains a small failure by runs in which a fault is moved or left out.</summary>
 internal sealed class FailureExperiments(ClusterScenario scenario, Trial failed)

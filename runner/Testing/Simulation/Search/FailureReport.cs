@@ -8,8 +8,13 @@ using System.Text.Json.Nodes;
 using Confluent.Kafka;
 using Testbed.Sim.Plans;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Programs;
+using Testbed.Testing.Simulation.Races;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>The message of a failed test.</summary>
 internal sealed class FailureReport(ClusterScenario scenario, Trial failed)

@@ -1,6 +1,8 @@
 using System;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>Chooses the runs of a search, and learns from those that have passed.</summary>
 internal interface IRunSchedule

@@ -4,8 +4,10 @@ using System.Globalization;
 using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// A case, and what it meant when it was printed. A case counts machines and calls, and generates its inputs,

@@ -4,8 +4,10 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Chooses the aimed faults of one run, each with a chance in proportion to its interest. A call that no

@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Sim;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Finds out whether a test is not deterministic. A single difference is no proof, because the first run

@@ -1,8 +1,9 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Chooses the kills of a run in which the services keep crashing. Each start gets through one or two calls

@@ -8,8 +8,12 @@ using Testbed.Sim.Exploring;
 using Testbed.Sim.Formats;
 using Testbed.Sim.Plans;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Scenarios;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>Runs the seeds of a test. Shrinks the first failure and throws its report.</summary>
 /// <remarks>

@@ -1,7 +1,8 @@
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>Rates and draws the faults that only a call to a database server can meet.</summary>
 /// <param name="call">The call, to which this object keeps no reference.</param>

@@ -3,8 +3,9 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Counts the traits of calls, and the faults that were tried at them. A fault at a call is interesting if

@@ -1,8 +1,11 @@
 using System;
 using Testbed.Foundation;
 using Testbed.Sim.Plans;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>A finished run, with the case and the plan that repeat it.</summary>
 internal sealed record Trial(ScenarioCase Case, Plan Plan, ScenarioRun Run)

@@ -1,7 +1,8 @@
 using System.Collections.Generic;
 using System.Net.Sockets;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>A message between a program's socket and a bridge.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>One whole request of a client. Each protocol derives its own type.</summary>
 internal abstract class BridgedRequest

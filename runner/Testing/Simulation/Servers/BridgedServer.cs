@@ -7,8 +7,9 @@ using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Sim;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// Listens on the test's simulated machine, and passes requests to a real server. It runs on the simulator's

@@ -2,8 +2,10 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Net;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Stage;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>The database servers of a run, and the names under which programs find them.</summary>
 internal sealed class BridgedServers : IDisposable

@@ -2,8 +2,10 @@ using System.Collections.Generic;
 using System.Net.Sockets;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// The server's end of one simulated connection. Passes on one request at a time, and carries out the faults

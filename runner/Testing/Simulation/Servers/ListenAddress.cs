@@ -1,6 +1,7 @@
 using System;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>The host and the port in a program's connection string.</summary>
 internal sealed record ListenAddress

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Converts the rows of a test's query to the type that the test asks for.</summary>
 internal static class QueryRows

@@ -3,8 +3,9 @@ using System.IO;
 using System.Net;
 using System.Net.Sockets;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// A real connection to a server. It reads while it sends, so that a large request cannot jam it. Use it

@@ -5,8 +5,12 @@ using System.Linq;
 using System.Net;
 using System.Reflection;
 using System.Threading.Tasks;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Programs;
+using Testbed.Testing.Simulation.Servers;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Sockets;
 
 /// <summary>
 /// Lets MongoDB.Driver accept the bridge for any connection string. The driver checks passwords, set names

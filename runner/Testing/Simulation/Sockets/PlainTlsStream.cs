@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Threading;
 using System.Threading.Tasks;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Sockets;
 
 /// <summary>An SslStream that encrypts nothing, so that a connection string may demand TLS.</summary>
 internal sealed class PlainTlsStream(StreamShell inner, bool leavesOpen) : SslStream(inner, leavesOpen)

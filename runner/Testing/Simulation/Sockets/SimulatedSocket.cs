@@ -9,8 +9,11 @@ using System.Threading.Tasks;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Programs;
+using Testbed.Testing.Simulation.Servers;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Sockets;
 
 /// <summary>A program's end of a connection to a bridged server. It reports requests as calls.</summary>
 /// <param name="host">The program.</param>

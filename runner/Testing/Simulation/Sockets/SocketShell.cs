@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Sockets;
 
 /// <summary>
 /// The Socket that a program holds. No constructor runs, so it has no handle, and a member without a shim

@@ -8,8 +8,12 @@ using System.Net.Sockets;
 using System.Reflection;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Programs;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Sockets;
 
 /// <summary>Gives sockets to the clients of a <see cref="ServerProduct"/>, and refuses all others.</summary>
 internal static class SocketShims

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Threading;
 using System.Threading.Tasks;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Sockets;
 
 /// <summary>The NetworkStream of a <see cref="SocketShell"/>.</summary>
 internal sealed class StreamShell() : NetworkStream(null!)

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Stage;
 
 /// <summary>Holds the objects of which a run has at most one, by type, and disposes them after it.</summary>
 internal sealed class PartSet

@@ -5,7 +5,7 @@ using Testbed.Sim;
 using Testbed.Sim.Clusters;
 using Testbed.Sim.Runs;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Stage;
 
 /// <summary>The brokers and topics of a run, as the simulator sees them without a request.</summary>
 internal sealed class RunCluster(ScenarioStage stage)

@@ -2,8 +2,9 @@ using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Sim;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Stage;
 
 /// <summary>Puts the log lines of the services into the trace, and keeps the last ones.</summary>
 internal sealed class RunLog(World world, SecretFilter secrets)

@@ -1,7 +1,7 @@
 using System;
 using System.Threading;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>
 /// Passes the turn from one thread to another. SemaphoreSlim would yield the processor while it spins, which

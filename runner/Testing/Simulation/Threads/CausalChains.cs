@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>
 /// Keeps the vector clocks of a process short. Fibers that have followed each other form a chain, and share

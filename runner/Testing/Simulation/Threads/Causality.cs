@@ -1,7 +1,7 @@
 using System;
 using System.Threading;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>
 /// The vector clock of a fiber. It covers the accesses that have led to the fiber through a start, an await,

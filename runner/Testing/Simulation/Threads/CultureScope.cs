@@ -1,7 +1,7 @@
 using System;
 using System.Globalization;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>
 /// Gives the thread, and all that it starts, the invariant culture. A seed then gives the same run in each

@@ -3,8 +3,9 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.Threading;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Accesses;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>
 /// One piece of a service's code on a thread: its main method, a continuation, a timer callback or a thread

@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>
 /// Knows which locks of rewritten code are held by waiting fibers. A fiber that needs one then waits in

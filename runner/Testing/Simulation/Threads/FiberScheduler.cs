@@ -7,7 +7,7 @@ using Testbed.Foundation;
 using Testbed.Models.Histories;
 using Testbed.Sim;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>
 /// Passes control between the simulator and the fibers of one run. Fibers run in the order in which they

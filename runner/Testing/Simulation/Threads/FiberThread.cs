@@ -2,7 +2,7 @@ using System;
 using System.Collections.Concurrent;
 using System.Threading;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>A reusable thread for fibers, because starting a thread costs more than most fibers do.</summary>
 internal sealed class FiberThread

@@ -1,7 +1,7 @@
 using System;
 using System.Reflection;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>The state that the code of a service or of the test finds in its process.</summary>
 internal interface IProcessState

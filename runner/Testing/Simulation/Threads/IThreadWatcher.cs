@@ -1,4 +1,6 @@
-namespace Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Accesses;
+
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>Sees the accesses of one start of a program, and may hold its threads.</summary>
 internal interface IThreadWatcher

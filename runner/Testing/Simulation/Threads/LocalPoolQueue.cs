@@ -1,6 +1,6 @@
 using System;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>
 /// A pool thread puts its new tasks into a queue of its own. If it then waits for one, it races with other

@@ -2,7 +2,7 @@ using System;
 using System.Diagnostics;
 using System.Runtime;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>
 /// Measures how long another thread has had the chance to finish. Real time would not tell, because a busy

@@ -5,7 +5,7 @@ using Testbed.Foundation;
 using Testbed.Sim;
 using Testbed.Sim.Faults;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>
 /// Knows the running timers and timed waits of a run, and limits holds so that they trip no timeout.

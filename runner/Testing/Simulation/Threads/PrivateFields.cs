@@ -7,7 +7,7 @@ using System.Threading;
 using System.Timers;
 using Timer = System.Timers.Timer;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>
 /// The private fields of .NET that this package uses. Any release of .NET may rename one, so all are looked

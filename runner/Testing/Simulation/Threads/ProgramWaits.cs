@@ -1,7 +1,7 @@
 using System;
 using Testbed.Foundation;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>Makes the waits whose times a program has chosen known to <see cref="PendingTimers"/>.</summary>
 internal static class ProgramWaits

@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Sim;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>Gives the ready fibers of one process their turns, on the shard of its machine.</summary>
 internal sealed class ReadyFibers(ServiceProcess process) : IWork

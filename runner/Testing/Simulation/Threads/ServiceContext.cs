@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>
 /// The synchronization context of a service. It turns continuations into fibers. It also lets the simulator

@@ -9,7 +9,7 @@ using Confluent.Kafka;
 using Testbed.Foundation;
 using Testbed.Sim;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>
 /// One incarnation of a service on a simulated machine. Bridges the service's blocking and asynchronous calls

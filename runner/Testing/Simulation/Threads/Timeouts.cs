@@ -1,6 +1,6 @@
 using System;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>Converts the timeouts of Confluent.Kafka.</summary>
 internal static class Timeouts

@@ -3,7 +3,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>The clocks and timers of a service's machine. Timer callbacks run as fibers.</summary>
 internal sealed class VirtualTime(ServiceProcess process) : TimeProvider

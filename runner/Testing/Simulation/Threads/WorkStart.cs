@@ -1,7 +1,7 @@
 using System.Threading;
 using Testbed.Foundation;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Threads;
 
 /// <summary>
 /// Follows a piece of work from the record, request or tick that has begun it. A fiber inherits the time of

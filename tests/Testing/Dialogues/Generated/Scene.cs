@@ -7,7 +7,7 @@ using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
 using Confluent.Kafka;
-using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Clients;
 
 namespace Testbed.Tests.Testing.Dialogues;
 

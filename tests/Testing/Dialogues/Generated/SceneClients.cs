@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Confluent.Kafka;
-using Testbed.Testing.Simulation;
+using Testbed.Testing.Simulation.Clients;
 
 namespace Testbed.Tests.Testing.Dialogues;
 

@@ -6,8 +6,9 @@ using System.Linq;
 using System.Text;
 using Testbed.Foundation;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Servers;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>
 /// Reads the commits of one database from a temporary replication slot, at their virtual time. The slot ends

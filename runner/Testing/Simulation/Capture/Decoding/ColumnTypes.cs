@@ -1,7 +1,8 @@
 using System.Collections.Generic;
 using System.Globalization;
+using Testbed.Testing.Simulation.Servers;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>Looks up the types of one database. A domain counts as its base type.</summary>
 internal sealed class ColumnTypes(PostgresLink link)

@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>One committed change, or one row of a snapshot. Its values are PostgreSQL's text.</summary>
 internal sealed record RowChange(RowOperation Operation, TableShape Table, ChangePlace Place)

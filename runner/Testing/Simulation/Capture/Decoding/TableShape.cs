@@ -1,8 +1,9 @@
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using Testbed.Testing.Simulation.Servers;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>A table as the catalog describes it just after a commit.</summary>
 internal sealed record TableShape(string Schema, string Name, IReadOnlyList<ColumnShape> Columns)

@@ -1,7 +1,8 @@
 using System;
 using System.Text.RegularExpressions;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>The form of one PostgreSQL type in Debezium's records.</summary>
 /// <param name="Schema">The schema of a required column without a default.</param>

@@ -4,8 +4,9 @@ using System.Linq;
 using System.Numerics;
 using System.Text;
 using System.Text.RegularExpressions;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>Maps PostgreSQL's types as the section "Data type mappings" of Debezium's manual says.</summary>
 internal sealed class ColumnFormats(ConnectSettings settings)

@@ -1,7 +1,8 @@
 using System;
 using System.Text.RegularExpressions;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>
 /// The publication through which a connector with pgoutput gets its changes. The one that Debezium would

@@ -3,8 +3,9 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>Writes the bytes of Connect's JsonConverter, because they choose a key's partition.</summary>
 internal sealed class ConnectJson(ConnectSettings settings)

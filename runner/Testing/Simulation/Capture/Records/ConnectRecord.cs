@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>A record on its way through the transforms. A tombstone has no value and no schema.</summary>
 internal sealed record ConnectRecord(string Topic, ConnectValue? Key, ConnectValue? Value)

@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>A schema of Kafka Connect.</summary>
 /// <param name="Type">The name that JsonConverter writes, such as "int32" or "struct".</param>

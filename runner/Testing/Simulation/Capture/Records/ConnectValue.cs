@@ -4,7 +4,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>A value of Kafka Connect with its schema.</summary>
 /// <param name="Schema">The schema.</param>

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Linq;
 using System.Numerics;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>Writes values as Connect's StringConverter and SimpleHeaderConverter do.</summary>
 internal static class JavaText

@@ -2,7 +2,7 @@ using System;
 using System.Text;
 using Confluent.Kafka;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>Turns keys, values and headers into bytes.</summary>
 internal sealed class RecordConverters(ConnectSettings connector, ConnectSettings worker)

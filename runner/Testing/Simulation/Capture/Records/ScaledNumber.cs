@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>A decimal number of any size, like Java's BigDecimal.</summary>
 internal sealed record ScaledNumber(BigInteger Unscaled, int Scale)

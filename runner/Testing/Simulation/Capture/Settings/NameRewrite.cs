@@ -1,7 +1,8 @@
 using System.Linq;
 using System.Text.RegularExpressions;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>A regular expression with a replacement in Java's syntax.</summary>
 internal sealed class NameRewrite

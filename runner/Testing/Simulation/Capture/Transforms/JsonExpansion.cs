@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text.Json;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>
 /// Turns the JSON text of an outbox into a struct. As in Debezium, nulls and empty arrays get lost, and the

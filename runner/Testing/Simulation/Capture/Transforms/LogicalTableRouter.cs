@@ -1,6 +1,6 @@
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>Debezium's ByLogicalTableRouter, which also renames schemas and extends keys.</summary>
 internal sealed class LogicalTableRouter

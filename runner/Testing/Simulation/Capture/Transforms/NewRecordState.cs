@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>Debezium's ExtractNewRecordState, which replaces the envelope with the row.</summary>
 internal sealed class NewRecordState

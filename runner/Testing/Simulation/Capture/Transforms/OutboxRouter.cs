@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Capture;
 
 /// <summary>Debezium's EventRouter, which turns each new row of an outbox table into its event.</summary>
 internal sealed class OutboxRouter

@@ -6,7 +6,7 @@ using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Testbed.Wire.Messages;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The calls of a simulated admin client about access control lists.</summary>
 internal static class AclCalls

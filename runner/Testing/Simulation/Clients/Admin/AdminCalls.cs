@@ -9,7 +9,7 @@ using Testbed.Wire;
 using Testbed.Wire.Messages;
 using EngineError = Testbed.Wire.ErrorCode;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>Sends the requests of a simulated admin client, and checks the options that they share.</summary>
 internal sealed class AdminCalls(ClientLink link)

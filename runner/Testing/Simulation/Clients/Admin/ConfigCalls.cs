@@ -9,7 +9,7 @@ using Testbed.Wire;
 using Testbed.Wire.Messages;
 using ErrorCode = Confluent.Kafka.ErrorCode;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The calls of a simulated admin client that read and change settings.</summary>
 internal static class ConfigCalls

@@ -11,7 +11,7 @@ using EngineAdmin = Testbed.Client.Admin;
 using EngineError = Testbed.Wire.ErrorCode;
 using TopicPartition = Confluent.Kafka.TopicPartition;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The calls of a simulated admin client that list, describe and delete groups.</summary>
 internal static class GroupCalls

@@ -8,7 +8,7 @@ using Testbed.Client;
 using Testbed.Wire.Messages;
 using EngineAdmin = Testbed.Client.Admin;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The calls of a simulated admin client about the committed offsets of a group.</summary>
 internal static class GroupOffsetCalls

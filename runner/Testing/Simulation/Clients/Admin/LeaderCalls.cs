@@ -6,7 +6,7 @@ using Testbed.Foundation;
 using EngineIsolation = Testbed.Client.IsolationLevel;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>Makes calls to the leaders of partitions. Partitions that do not exist fail at once.</summary>
 internal static class LeaderCalls

@@ -7,7 +7,7 @@ using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Testbed.Wire.Messages;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The calls of a simulated client that describe the cluster and its topics.</summary>
 internal static class MetadataCalls

@@ -8,7 +8,7 @@ using Testbed.Wire.Messages;
 using EngineAdmin = Testbed.Client.Admin;
 using EngineIsolation = Testbed.Client.IsolationLevel;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The calls of a simulated admin client about the offsets and leaders of partitions.</summary>
 internal static class PartitionCalls

@@ -1,7 +1,8 @@
 using System.Collections.Generic;
 using Confluent.Kafka;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>Builds a simulated admin client.</summary>
 internal sealed class SimulatedAdminBuilder(

@@ -10,7 +10,7 @@ using Testbed.Wire.Messages;
 using EngineError = Testbed.Wire.ErrorCode;
 using ErrorCode = Confluent.Kafka.ErrorCode;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The calls of a simulated admin client that create, extend and delete topics.</summary>
 internal static class TopicChangeCalls

@@ -6,7 +6,7 @@ using System.Threading.Tasks;
 using Confluent.Kafka.Admin;
 using Testbed.Wire.Messages;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The calls of a simulated admin client about SCRAM credentials.</summary>
 internal static class UserCalls

@@ -6,7 +6,7 @@ using EngineOffset = Testbed.Foundation.Offset;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 using Offset = Confluent.Kafka.Offset;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// The partitions that a consumer reads. As in librdkafka, they need not be those that its group has given

@@ -6,9 +6,10 @@ using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>Reports the reads and rebalances of one consumer, and starts a rebalance for a fault.</summary>
 /// <param name="link">The consumer's connections.</param>

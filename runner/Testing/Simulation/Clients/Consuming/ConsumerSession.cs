@@ -6,9 +6,11 @@ using System.Text.Json.Nodes;
 using System.Threading;
 using Confluent.Kafka;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Threads;
 using Offset = Confluent.Kafka.Offset;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// Holds the parts of a simulated consumer together, and serves its calls of Consume and Close.

@@ -11,7 +11,7 @@ using EngineOffset = Testbed.Foundation.Offset;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 using Offset = Confluent.Kafka.Offset;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>Fetches the assigned partitions in the background, and queues the results for Consume.</summary>
 internal sealed class FetchQueue

@@ -9,7 +9,7 @@ using EngineError = Testbed.Wire.ErrorCode;
 using EngineIsolation = Testbed.Client.IsolationLevel;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// Keeps a consumer in its group. As in librdkafka, the consumer joins in the background, and each step of a

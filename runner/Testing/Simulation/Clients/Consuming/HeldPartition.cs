@@ -4,7 +4,7 @@ using EngineOffset = Testbed.Foundation.Offset;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 using Offset = Confluent.Kafka.Offset;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>A consumer's view of one partition. It outlives an assignment, as in librdkafka.</summary>
 internal sealed class HeldPartition(EnginePartition id)

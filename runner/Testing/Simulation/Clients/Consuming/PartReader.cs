@@ -1,7 +1,7 @@
 using System;
 using Confluent.Kafka;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>Deserializes the keys or the values of a consumer.</summary>
 /// <param name="format">The deserializer.</param>

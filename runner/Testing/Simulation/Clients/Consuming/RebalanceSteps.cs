@@ -4,7 +4,7 @@ using System.Linq;
 using Confluent.Kafka;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// Runs the handlers of a rebalance, and changes the assignment by the rules of Confluent.Kafka.

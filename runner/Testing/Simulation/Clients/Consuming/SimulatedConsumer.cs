@@ -1,8 +1,9 @@
 using System;
 using System.Threading;
 using Confluent.Kafka;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The consumer interface of Confluent.Kafka, on the simulated network.</summary>
 /// <remarks>

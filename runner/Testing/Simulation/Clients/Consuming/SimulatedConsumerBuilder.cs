@@ -1,8 +1,9 @@
 using System.Collections.Generic;
 using Confluent.Kafka;
 using Confluent.Kafka.SyncOverAsync;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// Builds a simulated consumer from the handlers and deserializers that the service has set.

@@ -3,11 +3,13 @@ using System.Linq;
 using Confluent.Kafka;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Threads;
 using CommittedOffsets = Confluent.Kafka.CommittedOffsets;
 using EngineOffset = Testbed.Foundation.Offset;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>Commits the stored offsets of a consumer, on request and automatically.</summary>
 internal sealed class StoredOffsets(ConsumerSession session)

@@ -4,7 +4,7 @@ using System.Linq;
 using Confluent.Kafka;
 using Testbed.Foundation;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// Finds the topics of a subscription, follows their changes, and reports each missing one once.

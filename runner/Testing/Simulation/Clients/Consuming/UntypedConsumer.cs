@@ -4,9 +4,10 @@ using System.Linq;
 using Confluent.Kafka;
 using Testbed.Client;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// The members of a simulated consumer that do not depend on the types of its keys and values.

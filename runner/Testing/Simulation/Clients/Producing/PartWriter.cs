@@ -2,7 +2,7 @@ using System;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>Serializes the keys or the values of a producer.</summary>
 internal sealed class PartWriter<T>

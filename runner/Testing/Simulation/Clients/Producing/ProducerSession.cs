@@ -5,8 +5,9 @@ using System.Threading;
 using Confluent.Kafka;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The queue of a simulated producer and of its dependent producers, with their reports.</summary>
 internal sealed class ProducerSession : IProduceListener, IBusyClient

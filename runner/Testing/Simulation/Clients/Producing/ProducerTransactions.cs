@@ -4,10 +4,12 @@ using Confluent.Kafka;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Threads;
 using EngineError = Testbed.Wire.ErrorCode;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// The transactional calls of a simulated producer, with the states and errors of librdkafka.

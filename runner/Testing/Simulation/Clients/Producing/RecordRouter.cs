@@ -9,7 +9,7 @@ using EngineError = Testbed.Wire.ErrorCode;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 using ErrorCode = Confluent.Kafka.ErrorCode;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// Chooses the partitions of records. A record waits, in order, until the partitions of its topic are known.

@@ -5,7 +5,7 @@ using Testbed.Client;
 using Testbed.Foundation;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// Holds the records of a producer that a hazard refuses in place of a broker. Each is reported after a round

@@ -5,9 +5,11 @@ using System.Threading;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 using Testbed.Client;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Threads;
 using EngineAcks = Testbed.Client.Acks;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The producer interface of Confluent.Kafka, on the simulated network.</summary>
 /// <remarks>

@@ -1,8 +1,9 @@
 using System;
 using System.Collections.Generic;
 using Confluent.Kafka;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>Builds a simulated producer from the handlers and serializers that the service has set.</summary>
 internal sealed class SimulatedProducerBuilder<TKey, TValue>(

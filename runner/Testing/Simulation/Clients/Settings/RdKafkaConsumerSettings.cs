@@ -4,7 +4,7 @@ using Testbed.Client;
 using EngineIsolation = Testbed.Client.IsolationLevel;
 using EngineProtocol = Testbed.Client.GroupProtocol;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>A consumer's settings with the defaults of librdkafka.</summary>
 internal sealed class RdKafkaConsumerSettings

@@ -2,9 +2,10 @@ using System;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Compression;
+using Testbed.Testing.Simulation.Threads;
 using EngineAcks = Testbed.Client.Acks;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>A producer's settings with the defaults of librdkafka.</summary>
 internal sealed class RdKafkaProducerSettings

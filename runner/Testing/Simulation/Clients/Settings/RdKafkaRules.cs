@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Linq;
 using Confluent.Kafka;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>The names of librdkafka's settings, and the values that each accepts.</summary>
 internal static class RdKafkaRules

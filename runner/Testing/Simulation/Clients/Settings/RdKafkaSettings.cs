@@ -5,7 +5,7 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>A client's configuration, checked by <see cref="RdKafkaRules"/>.</summary>
 internal sealed class RdKafkaSettings

@@ -1,8 +1,11 @@
 using System;
 using System.Reflection;
 using Confluent.Kafka;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Programs;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Clients;
 
 /// <summary>
 /// Makes the builders of Confluent.Kafka build simulated clients in a program. A subclass's override of Build

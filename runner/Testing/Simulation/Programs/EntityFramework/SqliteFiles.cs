@@ -5,8 +5,11 @@ using System.Data.Common;
 using System.IO;
 using System.Linq;
 using System.Reflection;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Servers;
+using Testbed.Testing.Simulation.Stage;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>The SQLite files of one run that stand for databases of servers, one for each name.</summary>
 internal sealed class SqliteFiles(PartSet parts)

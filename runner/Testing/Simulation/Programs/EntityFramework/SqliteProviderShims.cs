@@ -1,7 +1,8 @@
 using System.Reflection;
 using System.Threading.Tasks;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// After <see cref="SimulatedCluster.UseSqlite"/>, gives EF Core its SQLite provider in place of the

@@ -9,8 +9,11 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Http;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Puts ASP.NET Core's TestServer in the place of Kestrel, and on the simulated network.</summary>
 internal sealed class ProgramWebServer

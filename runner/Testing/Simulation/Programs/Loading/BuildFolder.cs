@@ -7,7 +7,7 @@ using System.Reflection;
 using System.Runtime.Loader;
 using System.Text.Json.Nodes;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Finds the libraries of a built program or test project, as the .NET host would.</summary>
 internal sealed class BuildFolder

@@ -6,8 +6,10 @@ using System.IO.Hashing;
 using System.Linq;
 using System.Reflection;
 using System.Runtime.Loader;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Loads the rewritten assemblies of one build folder. It lives as long as the test's process, so that all

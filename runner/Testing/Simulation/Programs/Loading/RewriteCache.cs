@@ -5,7 +5,7 @@ using System.Linq;
 using System.Text;
 using System.Threading;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Keeps rewritten assemblies beside the tests. Several processes may use it at once.</summary>
 internal static class RewriteCache

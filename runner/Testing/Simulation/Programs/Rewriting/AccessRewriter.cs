@@ -4,9 +4,10 @@ using System.Linq;
 using System.Text;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
+using Testbed.Testing.Simulation.Accesses;
 using static Mono.Cecil.Cil.Instruction;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Adds a probe before each access of one module that <see cref="AccessFinder"/> has found.

@@ -4,9 +4,10 @@ using System.Linq;
 using System.Threading;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
+using Testbed.Testing.Simulation.Matching;
 using static Mono.Cecil.Cil.Instruction;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Applies the shims to one call.</summary>
 internal sealed class CallRewriter(MethodEditor editor, Instruction call)

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Mono.Cecil;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Opens referenced assemblies. A missing one gives null, since it may be optional.</summary>
 internal sealed class CecilResolver(Func<string, string?> pathOf) : IAssemblyResolver

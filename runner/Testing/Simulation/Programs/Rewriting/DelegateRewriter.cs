@@ -3,7 +3,7 @@ using Mono.Cecil;
 using Mono.Cecil.Cil;
 using static Mono.Cecil.Cil.Instruction;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Applies the shims to delegates such as <c>Guid.NewGuid</c> or <c>Console.WriteLine</c>. The delegate gets

@@ -5,7 +5,7 @@ using Mono.Cecil;
 using Mono.Cecil.Cil;
 using Mono.Cecil.Rocks;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Changes a method's instructions, and keeps its branches, handlers and line numbers.</summary>
 internal sealed class MethodEditor(MethodDefinition method)

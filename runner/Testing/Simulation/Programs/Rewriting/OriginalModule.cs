@@ -6,7 +6,7 @@ using System.Linq;
 using Mono.Cecil;
 using Module = System.Reflection.Module;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Tells how a rewritten module differs from the compiled one. The facts are constants of one added type,

@@ -1,8 +1,9 @@
 using System;
 using System.Linq;
 using Mono.Cecil;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Decides which code is rewritten, and which static fields belong to one start.</summary>
 internal static class RewriteScope

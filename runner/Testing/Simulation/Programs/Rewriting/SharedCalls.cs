@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using System.Linq;
 using Mono.Cecil;
+using Testbed.Testing.Simulation.Accesses;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Lists the calls on collections, locks, signals and clients whose effect is known. For all other calls, see

@@ -3,8 +3,9 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Reflection;
 using Mono.Cecil;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Finds the shims for a called member. Only one thread may use it at a time.</summary>
 internal static class ShimTable
@@ -33,7 +34,7 @@ internal static class ShimTable
         select (mark.Type, method);
 
     private static IEnumerable<MethodInfo> Methods => typeof(ShimTable).Assembly.GetTypes()
-        .OrderBy(static type => type.FullName, StringComparer.Ordinal)
+        .OrderBy(static type => type.Name, StringComparer.Ordinal)
         .SelectMany(static type => type.GetMethods(BindingFlags.Public | BindingFlags.Static)
             .OrderBy(static method => method.MetadataToken));
 

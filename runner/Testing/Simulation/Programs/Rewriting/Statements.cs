@@ -3,8 +3,9 @@ using System.Linq;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
 using Testbed.Testing.Assertions;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Finds the calls of Always and Sometimes with a constant name, without running them.</summary>
 internal static class Statements

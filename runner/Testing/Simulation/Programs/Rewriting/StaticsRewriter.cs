@@ -4,9 +4,10 @@ using System.Linq;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
 using Mono.Cecil.Rocks;
+using Testbed.Testing.Simulation.Matching;
 using static Mono.Cecil.Cil.Instruction;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Moves static fields into <see cref="StaticFields"/>, so that a crash loses them.</summary>
 internal sealed class StaticsRewriter

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
+using Testbed.Testing.Simulation.Accesses;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Rates the calls on objects of .NET and of trusted packages that <see cref="SharedCalls"/> does not list.

@@ -1,8 +1,10 @@
 using System;
 using System.Reflection;
 using System.Threading;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Gives cancellation sources virtual timers.</summary>
 [Replaces(typeof(CancellationTokenSource))]

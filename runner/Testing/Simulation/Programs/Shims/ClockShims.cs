@@ -1,7 +1,8 @@
 using System;
 using System.Globalization;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>The date and the time. A simulated machine's time zone is UTC.</summary>
 [Replaces(typeof(DateTime))]

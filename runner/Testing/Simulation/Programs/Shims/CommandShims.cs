@@ -1,8 +1,9 @@
 using System;
 using System.Reflection;
 using System.Threading.Tasks;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// SQLite answers at once and on the calling thread, so no two requests would ever overlap. It often stands

@@ -2,9 +2,11 @@ using System;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Timers;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Threads;
 using Timer = System.Timers.Timer;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>A System.Timers.Timer stays disabled. A virtual timer raises its event.</summary>
 [Replaces(typeof(Timer))]

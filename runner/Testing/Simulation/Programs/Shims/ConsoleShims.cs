@@ -2,8 +2,10 @@ using System;
 using System.IO;
 using System.Reflection;
 using System.Text;
+using Testbed.Testing.Simulation.Accesses;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Gives each start a console of its own, which is no terminal.</summary>
 [Replaces(typeof(Console))]

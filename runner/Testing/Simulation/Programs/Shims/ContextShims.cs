@@ -1,7 +1,9 @@
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Each fiber has a <see cref="ServiceContext"/>, which sees its blocking waits. To a program, that context

@@ -1,8 +1,10 @@
 using System;
 using System.Reflection;
 using System.Threading.Tasks;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Gives Coyote's monitors and assertions to the run. Without Coyote's test engine, its runtime would drop

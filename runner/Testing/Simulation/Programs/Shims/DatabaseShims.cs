@@ -1,8 +1,9 @@
 using System;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Embedded databases are native code on the machine's files. A crash closes them, which rolls back open

@@ -10,8 +10,11 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Reflection;
 using System.Threading.Tasks;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Servers;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>The machine's name, its environment, and the settings that apply to a whole process.</summary>
 [Replaces(typeof(Environment))]

@@ -5,8 +5,9 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using System.Threading;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Signals and the ways in which a process ends.</summary>
 [Replaces(typeof(Environment))]

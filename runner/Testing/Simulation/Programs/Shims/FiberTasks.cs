@@ -1,7 +1,8 @@
 using System.Collections.Generic;
 using System.Threading.Tasks;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Replaces the default scheduler of tasks. Each task is a fiber of the current process.</summary>
 [Replaces(typeof(TaskScheduler))]

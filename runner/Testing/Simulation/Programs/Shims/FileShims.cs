@@ -5,8 +5,9 @@ using System.IO;
 using System.Linq;
 using System.Reflection;
 using Microsoft.Win32.SafeHandles;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Leads the paths of a program to its machine's files. See <see cref="ProgramFiles"/>.</summary>
 internal static class FileShims

@@ -1,6 +1,7 @@
 using System.Reflection;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Connects the channels of Grpc.Net.Client to the simulated network.</summary>
 internal static class GrpcShims

@@ -1,8 +1,9 @@
 using System;
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// The hash codes of strings and objects differ between processes. Programs choose a worker by them, and

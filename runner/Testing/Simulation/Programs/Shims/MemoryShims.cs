@@ -1,8 +1,9 @@
 using System;
 using System.Diagnostics.Tracing;
 using System.Threading;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>A program's objects live as long as its run, whenever the garbage collector comes.</summary>
 internal static class MemoryShims

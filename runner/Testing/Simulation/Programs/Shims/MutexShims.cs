@@ -1,8 +1,10 @@
 using System;
 using System.Runtime.CompilerServices;
 using System.Threading;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Lets a waiting thread take a mutex itself. The simulator's thread checks all other waits, and would become

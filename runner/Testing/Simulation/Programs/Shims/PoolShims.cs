@@ -2,8 +2,9 @@ using System;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Threading;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Runs the items of the thread pool as fibers.</summary>
 [Replaces(typeof(ThreadPool))]

@@ -1,7 +1,10 @@
 using System;
 using System.Reflection;
+using Testbed.Testing.Simulation.Accesses;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>The calls that the rewriter adds where no member is replaced.</summary>
 internal static class Probes

@@ -1,7 +1,8 @@
 using System;
 using System.IO;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Random numbers and ids that depend only on the seed.</summary>
 [Replaces(typeof(Random))]

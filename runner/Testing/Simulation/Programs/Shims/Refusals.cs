@@ -2,8 +2,10 @@ using System;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Confluent.Kafka;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Fails the run before a program reaches what the simulator cannot control.</summary>
 internal static class Refusals

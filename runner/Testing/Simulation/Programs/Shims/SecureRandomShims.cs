@@ -1,7 +1,8 @@
 using System;
 using System.Security.Cryptography;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Libraries draw ids and pauses from here too. In a simulation they are not secret.</summary>
 [Replaces(typeof(RandomNumberGenerator))]

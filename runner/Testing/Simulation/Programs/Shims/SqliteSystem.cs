@@ -2,8 +2,10 @@ using System;
 using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using System.Threading;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Gives native SQLite the virtual clock, for CURRENT_TIMESTAMP and datetime('now'). SQLite asks its "VFS"

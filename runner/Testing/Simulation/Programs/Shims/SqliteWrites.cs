@@ -2,8 +2,9 @@ using System;
 using System.Collections.Concurrent;
 using System.Linq;
 using System.Runtime.InteropServices;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Tells <see cref="UnsyncedFiles"/> of the writes and syncs of native SQLite. Each open file of a run gets a

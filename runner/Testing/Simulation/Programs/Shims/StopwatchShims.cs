@@ -1,8 +1,9 @@
 using System;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>The real stopwatch never runs. A table beside it has its state.</summary>
 [Replaces(typeof(Stopwatch))]

@@ -1,7 +1,9 @@
 using System;
 using System.Threading;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>Runs a program's threads as fibers. See <see cref="ProgramThread"/>.</summary>
 [Replaces(typeof(Thread))]

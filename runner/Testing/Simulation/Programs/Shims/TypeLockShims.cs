@@ -1,6 +1,7 @@
 using System;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Gives each start of a program its own locks for types and literal strings. All starts share these objects,

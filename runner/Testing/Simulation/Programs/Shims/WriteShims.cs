@@ -5,8 +5,10 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Microsoft.Win32.SafeHandles;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Programs;
 
 /// <summary>
 /// Makes calls of the writes and syncs of a program's own projects, so that faults can aim at them, and tells

@@ -1,6 +1,7 @@
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Protocols;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>Causes one kind of fault in a run, as in "cut the power at half of the sends of Vote".</summary>
 /// <param name="Effect">The kind of fault.</param>

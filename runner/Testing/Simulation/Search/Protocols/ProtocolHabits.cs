@@ -1,8 +1,10 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Testing.Simulation.Protocols;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>What the runs so far have shown of a protocol: its nodes, its steps and its timers.</summary>
 internal sealed class ProtocolHabits

@@ -1,8 +1,9 @@
 using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Decides whether a failure of a protocol is cured, after its own run has passed. Any edit shifts the timing

@@ -3,8 +3,11 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Numerics;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Protocols;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>Removes faults and inputs from a protocol's failed run, as long as the failure stays.</summary>
 /// <remarks>

@@ -3,8 +3,9 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Protocols;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>Applies the rules of one run to its steps, and draws the victims and the lengths.</summary>
 /// <param name="rules">The rules.</param>

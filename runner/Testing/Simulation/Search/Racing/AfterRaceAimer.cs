@@ -3,8 +3,10 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Races;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Aims kills and rebalances at the first calls after a hold that has met its rival. A race often spoils only

@@ -3,8 +3,12 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Accesses;
+using Testbed.Testing.Simulation.Races;
+using Testbed.Testing.Simulation.Scenarios;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Plans the runs that hold the earlier access of a pair until the later one has happened. A run either holds

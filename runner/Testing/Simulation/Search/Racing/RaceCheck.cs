@@ -1,7 +1,9 @@
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Testing.Simulation.Races;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Tells a race from a failure that the mere delay of a hold has caused, such as a tripped watchdog. It finds

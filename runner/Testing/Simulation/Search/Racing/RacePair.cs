@@ -1,8 +1,12 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Testing.Simulation.Accesses;
+using Testbed.Testing.Simulation.Races;
+using Testbed.Testing.Simulation.Scenarios;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Two accesses that may race, the runs that have shown them, and the tries to reverse them.

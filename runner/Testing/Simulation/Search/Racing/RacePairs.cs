@@ -1,7 +1,11 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Testing.Simulation.Accesses;
+using Testbed.Testing.Simulation.Matching;
+using Testbed.Testing.Simulation.Races;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>Remembers over all runs of a test which accesses may race, and which were tried.</summary>
 /// <remarks>

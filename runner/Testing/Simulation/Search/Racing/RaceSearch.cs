@@ -4,8 +4,12 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Sim.Exploring;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Races;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Adds the runs that hold threads to a search. The other runs stay as they would be without them.

@@ -1,7 +1,8 @@
 using System.Collections.Generic;
 using Testbed.Sim.Faults;
+using Testbed.Testing.Simulation.Races;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Shrinks a failure with holds. Removing an input renumbers the visits of a site, so the decisive hold first

@@ -5,8 +5,11 @@ using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Programs;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>Tells failures apart by how they look, and by the kinds of faults that they need.</summary>
 internal static class FailureTraits

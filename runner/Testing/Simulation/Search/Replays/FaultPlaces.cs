@@ -3,8 +3,9 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>Finds the calls at which an aimed fault of an earlier failure could mean the same.</summary>
 /// <param name="fault">The fault.</param>

@@ -2,8 +2,10 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>Repeats a failure with code that may have changed since.</summary>
 /// <remarks>

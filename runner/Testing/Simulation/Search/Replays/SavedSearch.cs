@@ -4,8 +4,10 @@ using System.IO;
 using System.Linq;
 using System.Text.Json.Nodes;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Runs;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>Saves a test's failures, tries them before its search, and recognizes known ones.</summary>
 /// <remarks>

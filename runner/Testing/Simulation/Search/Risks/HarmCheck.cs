@@ -3,8 +3,11 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Clients;
+using Testbed.Testing.Simulation.Hazards;
+using Testbed.Testing.Simulation.Scenarios;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// Decides whether a hazard has harmed a service. A failed run is no proof, because the test's assertions

@@ -3,7 +3,7 @@ using System.Linq;
 using Testbed.Sim.Formats;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>The settings Hazards and RuledOut of a test.</summary>
 internal sealed class HazardSelection

@@ -3,8 +3,10 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Clients;
+using Testbed.Testing.Simulation.Runs;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>The traits of one topic's inputs, as the usual runs have shown them.</summary>
 internal sealed class InputTraits(string topic)

@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Search;
 
 /// <summary>
 /// The risks that the usual runs show without a hazard. The settings Hazards and RuledOut take their names,

@@ -4,7 +4,7 @@ using System.Linq;
 using System.Net;
 using System.Net.Sockets;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Gives a run a MongoDB server: a private one, or the one in TESTBED_MONGO.</summary>
 internal static class MongoLauncher

@@ -4,7 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Net.Sockets;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Gives a run a PostgreSQL server: a private one, or the one in TESTBED_POSTGRES.</summary>
 internal static class PostgresLauncher

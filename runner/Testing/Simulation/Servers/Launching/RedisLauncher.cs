@@ -5,7 +5,7 @@ using System.Linq;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Gives a run a Redis or Valkey server: a private one, or the one in TESTBED_REDIS.</summary>
 internal static class RedisLauncher

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Tells a bridge how to reach a real server and how to log in.</summary>
 /// <param name="EndPoint">A Unix socket, an IP address or a host name.</param>

@@ -1,7 +1,7 @@
 using System;
 using System.Threading;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>The right of one run to use a real server.</summary>
 internal sealed class ServerLease : IDisposable

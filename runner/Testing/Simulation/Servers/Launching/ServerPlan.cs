@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Describes how to start one private server. A command is a program and its arguments.</summary>
 /// <param name="Product">The name of the server in messages.</param>

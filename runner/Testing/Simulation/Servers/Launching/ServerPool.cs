@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Concurrent;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// Keeps the private servers that no run is using. It grows to the number of tests that run in parallel.

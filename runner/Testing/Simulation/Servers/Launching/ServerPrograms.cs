@@ -6,7 +6,7 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Finds the installed program of a server, or says how to install it.</summary>
 /// <param name="Product">The name of the server in messages.</param>

@@ -5,7 +5,7 @@ using System.IO;
 using System.Runtime.Versioning;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// Runs a server in a job object, whose processes Windows ends together with the test's process. The folder

@@ -2,8 +2,9 @@ using System;
 using System.Collections.Generic;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// Gives faults the errors and the labels that decide whether a driver or a program retries.

@@ -3,8 +3,9 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Bridges one simulated address to a real MongoDB, as the primary of a replica set.</summary>
 internal sealed class MongoServer(ProcessHost host, ListenAddress? address)

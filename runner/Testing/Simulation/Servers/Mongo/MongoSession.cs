@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>One simulated connection to MongoDB. Lets its commands wait in virtual time.</summary>
 internal sealed class MongoSession(MongoServer server, BridgedPeer peer) : BridgedSession(server, peer)

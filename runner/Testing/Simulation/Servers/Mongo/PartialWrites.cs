@@ -3,8 +3,9 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// Carries out the forms of the fault "fail" in which a write outside a transaction has some effect, or fails

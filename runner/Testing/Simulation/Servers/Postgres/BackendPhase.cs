@@ -1,4 +1,4 @@
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// The progress of a <see cref="PostgresBackend"/> with its batch.

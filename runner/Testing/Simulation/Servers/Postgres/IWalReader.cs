@@ -1,6 +1,6 @@
 using System;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Follows the commits of a PostgreSQL. Disposing closes its session until the next read.</summary>
 internal interface IWalReader : IDisposable

@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>The wait of a batch for one lock.</summary>
 /// <param name="blockers">See <see cref="Blockers"/>.</param>

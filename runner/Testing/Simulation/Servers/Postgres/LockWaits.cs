@@ -5,7 +5,7 @@ using System.IO;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// Lets the backends of a server run one at a time, and decides their waits in virtual time. Two backends

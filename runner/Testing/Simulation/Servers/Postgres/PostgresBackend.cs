@@ -5,9 +5,9 @@ using System.IO;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Testing.Common;
-using static Testbed.Testing.Simulation.BackendPhase;
+using static Testbed.Testing.Simulation.Servers.BackendPhase;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Runs the batches of one session on its real backend. <see cref="LockWaits"/> steers it.</summary>
 internal sealed class PostgresBackend : IDisposable

@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// The messages up to a Query, a Sync or the end of a COPY. One ReadyForQuery answers them.

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>The databases of one simulated server. Each is created when it is first used.</summary>
 /// <param name="real">The real server.</param>

@@ -5,7 +5,7 @@ using System.Linq;
 using System.Text;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Cuts a client's bytes into batches, and rewrites their SQL.</summary>
 internal sealed class PostgresFramer(RealPostgres real) : IRequestFramer

@@ -5,7 +5,7 @@ using System.Linq;
 using System.Text;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>A real session. The bridge logs in itself, so no nonce or key reaches a program.</summary>
 internal sealed class PostgresLink : IDisposable

@@ -8,7 +8,7 @@ using System.Text;
 using Testbed.Client;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Answers a real server's requests for a password: in clear, with MD5, or by RFC 7677.</summary>
 internal sealed class PostgresLogin(string user, string password)

@@ -5,8 +5,9 @@ using System.IO;
 using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Bridges one simulated address to a real PostgreSQL.</summary>
 internal sealed class PostgresServer : BridgedServer

@@ -4,8 +4,9 @@ using System.Linq;
 using System.Net.Sockets;
 using Testbed.Sim.Faults;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Joins a simulated connection to one real backend, and applies the session's timeouts.</summary>
 internal sealed class PostgresSession(PostgresServer server, BridgedPeer peer) : BridgedSession(server, peer)

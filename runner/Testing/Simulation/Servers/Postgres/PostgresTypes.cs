@@ -1,7 +1,7 @@
 using System;
 using System.Globalization;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>The numbers of PostgreSQL's common types, and their values in .NET.</summary>
 internal static class PostgresTypes

@@ -6,7 +6,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// The real server of one simulated one. Creates its databases, and removes them after the run. On a private

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// The schema that a test gives: plain SQL, the output of pg_dump, or the init script of a container. Runs

@@ -4,7 +4,7 @@ using System.Linq;
 using System.Security.Cryptography;
 using Testbed.Foundation;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// The roles of a run on a shared server. None is a superuser, so the server's own permissions protect its

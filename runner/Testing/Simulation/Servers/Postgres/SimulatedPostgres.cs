@@ -3,6 +3,8 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Servers;
+using Testbed.Testing.Simulation.Threads;
 
 namespace Testbed.Testing.Simulation;
 

@@ -1,8 +1,9 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Follows the transactions of one connection, and describes what each batch does to data.</summary>
 internal sealed class TransactionWords

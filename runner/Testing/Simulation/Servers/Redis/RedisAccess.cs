@@ -1,8 +1,9 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Describes commands and their results for the search and the story.</summary>
 internal static class RedisAccess

@@ -2,7 +2,7 @@ using System;
 using System.Linq;
 using Testbed.Foundation;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// The Redis of one run. The real server holds the data and computes the responses. This class sends each

@@ -1,7 +1,9 @@
 using System;
 using System.IO;
+using Testbed.Testing.Simulation.Calls;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>The bridge to a real Redis, which it rents for one run.</summary>
 internal sealed class RedisServer : BridgedServer, IRedisClock

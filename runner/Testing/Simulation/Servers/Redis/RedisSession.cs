@@ -1,7 +1,7 @@
 using System;
 using Testbed.Sim.Faults;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Joins a simulated connection to the run's Redis, and gives the errors of faults.</summary>
 internal sealed class RedisSession : BridgedSession, IDisposable

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Testing.Simulation.Servers;
 
 namespace Testbed.Testing.Simulation;
 

@@ -3,8 +3,9 @@ using System.IO.Hashing;
 using System.Linq;
 using System.Text;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Describes the server and its databases, without the facts that differ between runs.</summary>
 internal sealed class MongoCatalog(RealMongo real, MongoClock clock, MongoCollections collections)

@@ -4,7 +4,7 @@ using System.Globalization;
 using System.IO;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Gives the events of change streams virtual times and resume tokens.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Knows the collections of a run. Asks the server again only if they may have changed.</summary>
 internal sealed class MongoCollections(RealMongo real)

@@ -3,7 +3,7 @@ using System.IO;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Numbers the cursors of a run, and reads them without any wait for new documents.</summary>
 internal sealed class MongoCursors(RealMongo real, MongoClock clock)

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// Deletes the expired documents of TTL indexes once in each virtual minute, as the TTL monitor does.

@@ -1,8 +1,9 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Calls;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>An open transaction. It belongs to a logical session, and so outlives connections.</summary>
 internal sealed class MongoTransaction(BsonFields session, long number)

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>A command with the names that programs use, and what it does to which collections.</summary>
 internal sealed class MongoCommand(BsonFields body)

@@ -6,7 +6,7 @@ using System.Text;
 using Testbed.Client;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>A connection to a real MongoDB. Each method blocks, and throws IOException if it fails.</summary>
 internal sealed class MongoLink(EndPoint server) : IDisposable

@@ -5,7 +5,7 @@ using System.Linq;
 using System.Threading;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// One run's part of a real MongoDB. It translates the names of databases and sessions, and removes all that

@@ -4,7 +4,7 @@ using System.Linq;
 using System.Security.Cryptography;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// The user of one run on the server in TESTBED_MONGO. It has rights only on databases that start with its

@@ -1,7 +1,8 @@
 using System.Linq;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Names the part of a command that cannot follow the virtual clock and the seed.</summary>
 internal static class MongoRefusals

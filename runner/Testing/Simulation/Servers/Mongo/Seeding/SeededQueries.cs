@@ -3,7 +3,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// Rewrites filters, expressions and pipelines in place. They then read the virtual clock, and take random

@@ -4,7 +4,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Gives the statements of a write the ids and times that the server would generate.</summary>
 internal sealed class SeededWrites(MongoClock clock, SeededQueries queries, Prng random)

@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Linq;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// The timeouts of one session, which the bridge applies in virtual time. The server keeps them under other

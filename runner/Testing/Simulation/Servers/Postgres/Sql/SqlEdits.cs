@@ -1,7 +1,7 @@
 using System.Text;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Replaces tokens of a text, from left to right.</summary>
 internal sealed class SqlEdits(string sql)

@@ -1,8 +1,9 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// Replaces the parts of SQL that read the real clock without calling a function, and the timeouts, which

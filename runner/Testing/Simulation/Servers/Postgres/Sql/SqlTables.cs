@@ -1,8 +1,9 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Common;
+using Testbed.Testing.Simulation.Matching;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// Finds the tables that a statement reads and writes. They only aim faults and word the story, so a table

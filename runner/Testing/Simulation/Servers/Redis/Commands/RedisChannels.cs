@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Carries out publish and subscribe, so that no channel of a shared server is involved.</summary>
 internal sealed class RedisChannels(RedisOrder order)

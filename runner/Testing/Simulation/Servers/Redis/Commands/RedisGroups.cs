@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Keeps the idle times of the consumer groups of streams in virtual time.</summary>
 internal sealed class RedisGroups

@@ -1,7 +1,7 @@
 using System;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// Translates the lifetimes in commands to the shifted deadlines of <see cref="RedisStore"/>. A command with

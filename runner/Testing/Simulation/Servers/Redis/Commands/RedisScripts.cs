@@ -6,7 +6,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Testbed.Foundation;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// Carries out EVAL and SCRIPT. The bridge performs each command of a script itself, and then lets

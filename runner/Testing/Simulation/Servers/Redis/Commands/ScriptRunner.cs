@@ -1,4 +1,4 @@
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>
 /// The Lua code that runs a program's script on the real server, without access to any key. It replays the

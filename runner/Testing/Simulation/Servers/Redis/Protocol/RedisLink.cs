@@ -1,7 +1,8 @@
 using System;
 using System.IO;
+using Testbed.Testing.Simulation.Threads;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>A logged-in connection to a real Redis. Its methods block in real time.</summary>
 internal sealed class RedisLink : IDisposable

@@ -1,6 +1,6 @@
 using System;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>A client has used a part of Redis that the simulator cannot control.</summary>
 /// <param name="feature">The command or option.</param>

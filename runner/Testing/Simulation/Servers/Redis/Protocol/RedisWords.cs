@@ -2,7 +2,7 @@ using System;
 using System.Globalization;
 using System.Text;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Reads and writes the words of a command as Redis does. Each character is one byte.</summary>
 internal static class RedisWords

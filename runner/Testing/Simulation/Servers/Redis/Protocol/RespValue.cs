@@ -6,7 +6,7 @@ using System.Linq;
 using System.Text;
 using Testbed.Testing.Common;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>A value of Redis's protocol RESP. Its text is Latin-1, which keeps each byte.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>Knows the commands of the real server's version, and rejects others as it does.</summary>
 internal sealed class RedisCatalogue(RedisLink link)

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace Testbed.Testing.Simulation;
+namespace Testbed.Testing.Simulation.Servers;
 
 /// <summary>One of a run's numbered databases, as a client with this protocol version sees it.</summary>
 internal sealed record RedisDatabase(RedisStore Store, int Number, bool IsResp3)
