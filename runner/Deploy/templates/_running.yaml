@@ -17,10 +17,23 @@
 
 {{/* Not empty if a network policy of somebody else restricts who reaches the brokers' pods. */}}
 {{- define "testbed.isIsolated" }}
+  {{- include "testbed.isRestricted" (dict "Values" .Values "Release" .Release "Chart" .Chart "type" "Ingress") }}
+{{- end }}
+
+{{/* Not empty if the release's own policy admits everyone to the brokers, as that of an earlier chart did. */}}
+{{- define "testbed.admitsEveryone" }}
+  {{- with lookup "networking.k8s.io/v1" "NetworkPolicy" .Release.Namespace (include "testbed.name" .) }}
+    {{- range .spec.ingress }}{{ if not .from }}true{{ end }}{{ end }}
+  {{- end }}
+{{- end }}
+
+{{/* Not empty if a network policy of somebody else with this `type` selects the brokers' pods. */}}
+{{- define "testbed.isRestricted" }}
   {{- $name := include "testbed.name" . }}
   {{- $labels := merge (dict "app" $name) .Values.podLabels }}
   {{- range (lookup "networking.k8s.io/v1" "NetworkPolicy" .Release.Namespace "").items }}
-    {{- $selects := and (ne .metadata.name $name) (has "Ingress" .spec.policyTypes) }}
+    {{- $selects := and (ne .metadata.name $name) (ne .metadata.name (print $name "-egress"))
+        (has $.type .spec.policyTypes) }}
     {{- range $key, $value := .spec.podSelector.matchLabels }}
       {{- $selects = and $selects (eq (get $labels $key) $value) }}
     {{- end }}

@@ -1,11 +1,15 @@
 {{- /*
 Kubernetes adds up the policies of a pod, so a rule that admits everyone would undo those of the namespace.
 The policy therefore admits only the nodes and the named clients. Without clients it would lock them out, so
-it then exists only if another policy isolates the pods already.
+it then exists only if another policy isolates the pods already. A release whose policy admits everyone
+keeps that rule while the namespace is open, because port 9093 would otherwise open too.
 */}}
 {{- $policy := .Values.networkPolicy | default dict }}
-{{- if and (ne (toString $policy.create) "false") (or $policy.clients (include "testbed.isIsolated" .)) }}
+{{- $creates := ne (toString $policy.create) "false" }}
 {{- $own := dict "key" "app" "operator" "In" "values" (include "testbed.sets" . | splitList " ") }}
+{{- $isIsolated := and $creates (include "testbed.isIsolated" .) }}
+{{- $staysOpen := and $creates (not $isIsolated) (include "testbed.admitsEveryone" .) }}
+{{- if and $creates (or $policy.clients $isIsolated $staysOpen) }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -22,7 +26,7 @@ spec:
     - ports: [{protocol: TCP, port: 9093}]
       from: {{- toYaml . | nindent 8 }}
     {{- end }}
-    {{- with $policy.clients }}
+    {{- if or $policy.clients $staysOpen }}
     - ports:
         # All ports but 9093. The nodes' ports stand alone, because some network plugins ignore endPort.
         - {protocol: TCP, port: 9092}
@@ -31,6 +35,28 @@ spec:
         - {protocol: TCP, port: 1, endPort: 9091}
         - {protocol: TCP, port: 9095, endPort: 65535}
         - {protocol: UDP}
+      {{- with $policy.clients }}
       from: {{- toYaml . | nindent 8 }}
+      {{- end }}
     {{- end }}
+{{- end }}
+{{- $egress := dict "Values" .Values "Release" .Release "Chart" .Chart "type" "Egress" }}
+{{- if and $creates (include "testbed.isRestricted" $egress) }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "testbed.name" . }}-egress
+spec:
+  podSelector:
+    matchExpressions: [{{ toJson $own }}]
+  policyTypes: [Egress]
+  egress:
+    - to:
+        - podSelector:
+            matchExpressions: [{{ toJson $own }}]
+    - ports: [{protocol: UDP, port: 53}, {protocol: TCP, port: 53}]
+      to:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: kube-system}
 {{- end }}

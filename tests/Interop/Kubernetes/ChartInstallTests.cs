@@ -97,15 +97,8 @@ public sealed class ChartInstallTests(ControlPlane plane) : IClassFixture<Contro
     [InlineData("{matchLabels: {app: shop}}", false)]
     public async Task The_chart_neither_opens_nor_closes_pods_for_clients(string selector, bool isIsolated)
     {
-        using var folder = new TemporaryFolder();
-        await File.WriteAllTextAsync(folder.PathOf("deny.yaml"), $$"""
-            apiVersion: networking.k8s.io/v1
-            kind: NetworkPolicy
-            metadata: {name: deny}
-            spec: {policyTypes: [Ingress], podSelector: {{selector}} }
-            """);
         var shop = await plane.NewNamespace();
-        await shop.Kubectl("apply", "-f", folder.PathOf("deny.yaml"));
+        await Deny(shop, "Ingress", selector);
 
         (await shop.Install()).Succeeded();
 
@@ -113,6 +106,40 @@ public sealed class ChartInstallTests(ControlPlane plane) : IClassFixture<Contro
         const string OnlyNodes = """[{"from":[{"podSelector":{"matchExpressions":"""
             + """[{"key":"app","operator":"In","values":["testbed"]}]}}]}]""";
         Assert.Equal(isIsolated ? OnlyNodes : "", rules.Text.Trim());
+    }
+
+    [FactWith(Need.Long | Tools)]
+    public async Task An_upgrade_keeps_a_policy_that_admits_everyone_until_the_namespace_is_closed()
+    {
+        const string Rules = "-o=jsonpath={.spec.ingress}";
+        var shop = await plane.NewNamespace();
+        (await shop.Install("--set=networkPolicy.clients[0].ipBlock.cidr=::/0")).Succeeded();
+        await shop.Kubectl(
+            "patch", "networkpolicy/testbed", "--type=json",
+            """--patch=[{"op":"remove","path":"/spec/ingress/1/from"}]""", "--field-manager=earlier");
+        var earlier = await shop.Kubectl("get", "networkpolicy/testbed", Rules);
+        string[] flags = ["--reset-values", "--force-conflicts"];
+
+        (await shop.Upgrade(flags)).Succeeded();
+        var open = await shop.Kubectl("get", "networkpolicy/testbed", Rules);
+        await Deny(shop, "Ingress", "{}");
+        (await shop.Upgrade(flags)).Succeeded();
+
+        Assert.Equal(earlier.Text, open.Text);
+        Assert.DoesNotContain("ports", (await shop.Kubectl("get", "networkpolicy/testbed", Rules)).Text);
+    }
+
+    [FactWith(Need.Long | Tools)]
+    public async Task The_nodes_reach_each_other_in_a_namespace_that_denies_egress()
+    {
+        var shop = await plane.NewNamespace();
+        await Deny(shop, "Egress", "{}");
+
+        (await shop.Install()).Succeeded();
+
+        var rules = await shop.Kubectl("get", "networkpolicy", "-o=jsonpath={.items[*].spec.egress}");
+        Assert.Contains("""{"to":[{"podSelector":{"matchExpressions":[{"key":"app",""", rules.Text);
+        Assert.Contains("""{"port":53,"protocol":"UDP"}""", rules.Text);
     }
 
     [FactWith(Need.Long | Tools)]
@@ -145,6 +172,18 @@ public sealed class ChartInstallTests(ControlPlane plane) : IClassFixture<Contro
         (await shop.Upgrade("--reuse-values")).Succeeded();
 
         await shop.TagsBecome(string.Join(' ', Enumerable.Repeat("20270103", podCount)));
+    }
+
+    private static async Task Deny(ChartNamespace shop, string type, string selector)
+    {
+        using var folder = new TemporaryFolder();
+        await File.WriteAllTextAsync(folder.PathOf("deny.yaml"), $$"""
+            apiVersion: networking.k8s.io/v1
+            kind: NetworkPolicy
+            metadata: {name: deny}
+            spec: {policyTypes: [{{type}}], podSelector: {{selector}} }
+            """);
+        await shop.Kubectl("apply", "-f", folder.PathOf("deny.yaml"));
     }
 
     /// <summary>A cluster from kubernetes.yaml.</summary>
