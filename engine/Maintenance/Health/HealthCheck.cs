@@ -109,6 +109,13 @@ internal sealed record HealthCheck(string Summary, List<ClusterProblem> Problems
         };
     }
 
+    /// <summary>Makes a problem of each node that could have answered its check, and has not.</summary>
+    public HealthCheck WithSilentNodes() => this with
+    {
+        Problems = [.. Problems.Union(Unanswered)],
+        Unchecked = [.. Unchecked.Where(static it => !it.IsPassing)],
+    };
+
     private static async EngineTask<HealthCheck> Ask(ClusterQueries queries, IgnoredReplicas ignored)
     {
         var admin = queries.Admin;
@@ -134,7 +141,8 @@ internal sealed record HealthCheck(string Summary, List<ClusterProblem> Problems
             .Concat(HealthRules.OfBrokers(cluster))
             .Concat(answers.SelectMany(OfBroker).Where(IsKept));
         var isWarning = ofNodes.ToLookup(static it =>
-            it.Kind is NodeTrouble.WithoutEffect or NodeTrouble.SchemaSkipped or NodeTrouble.Repaired);
+            it.Kind is NodeTrouble.WithoutEffect or NodeTrouble.SchemaSkipped or NodeTrouble.Repaired
+                or NodeTrouble.RecordsDropped);
         var ofPartitions = HealthRules.OfPartitions(troubled, configs);
         return new(
             $"{running.Count} of {cluster.Brokers.Count} brokers, "

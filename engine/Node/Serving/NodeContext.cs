@@ -44,6 +44,7 @@ internal sealed class NodeContext
         Bounds = new RequestBounds(shard, Metadata);
         State = new StateRoom(this);
         NewProducers = new ProducerRoom(shard, State);
+        ShareDrops = new DroppingGroups(shard);
         Loggers = new BrokerLoggers(this);
         Tiers = new TieredStorage(Partitions);
         Balancer = ShardBalancer.Of(shard, settings);
@@ -71,6 +72,8 @@ internal sealed class NodeContext
     internal StateRoom State { get; }
 
     internal ProducerRoom NewProducers { get; }
+
+    internal DroppingGroups ShareDrops { get; }
 
     internal BrokerLoggers Loggers { get; }
 
@@ -117,6 +120,7 @@ internal sealed class NodeContext
         .. HangingTransactions.Of(this), .. FalseProtections.Of(this), .. RegistryTroubles(),
         .. NodeTrouble.OfSickness(Directories, Demotions()), .. State.Troubles(), .. NewProducers.Troubles(),
         .. Bounds.Refusals.Troubles(), .. FileTroubles(), .. NodeTrouble.OfRepairs(Directories, Shard.WallMs),
+        .. ShareDrops.Troubles(),
     ];
 
     /// <summary>The node-wide values and callbacks that the partitions use.</summary>

@@ -1,4 +1,5 @@
 using Testbed.Foundation;
+using Testbed.Node.Serving;
 using Testbed.Node.Shares;
 
 namespace Testbed.Node.ShareLeaders;
@@ -7,12 +8,16 @@ namespace Testbed.Node.ShareLeaders;
 /// Tells the operator where a share partition passes over records, or may deliver aborted ones. Kafka's
 /// defaults have these effects, and the protocol cannot tell them to a member.
 /// </summary>
-internal sealed class ShareNotices(ITrace trace, string group, TopicPartition partition)
+internal sealed class ShareNotices(ITrace trace, DroppingGroups drops, string group, TopicPartition partition)
 {
     private bool _hasToldOfTransactions;
 
-    public void OnDropped(ShareRange range) => trace.EmitIfListening(
-        new ShareRecordsDropped(group, partition, range.First, range.End, range.DeliveryCount));
+    public void OnDropped(ShareRange range)
+    {
+        drops.OnDropped(group);
+        trace.EmitIfListening(
+            new ShareRecordsDropped(group, partition, range.First, range.End, range.DeliveryCount));
+    }
 
     /// <summary>Called when a group without share.auto.offset.reset starts at the end.</summary>
     public void OnStartedAt(Offset first, Offset logStart)

@@ -104,7 +104,8 @@ internal sealed class SharePartition(ShareQueue queue, ShareKey key, Partition p
 
     public TieredStorage Tiers => queue.Node.Tiers;
 
-    public ShareNotices Notices => field ??= new(_shard.Trace, key.Group, partition.Name);
+    public ShareNotices Notices =>
+        field ??= new(_shard.Trace, queue.Node.ShareDrops, key.Group, partition.Name);
 
     public ShareSettings Settings => queue.Settings;
 

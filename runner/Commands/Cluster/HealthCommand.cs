@@ -91,7 +91,8 @@ internal sealed class HealthCommand
     {
         try
         {
-            return await session.Maintain(it => filter.Check(it, isLast), cancel);
+            var check = await session.Maintain(it => filter.Check(it, isLast), cancel);
+            return filter.Kinds.Contains(ClusterProblem.ClusterUnknown) ? check : check.WithSilentNodes();
         }
         catch (CommandException error)
         {

@@ -26,7 +26,7 @@ internal sealed record NodeReading(NodeStatus Status)
         NodeTrouble.DiskSlow, NodeTrouble.BrokerDemoted, NodeTrouble.ReplicasDiffer,
         NodeTrouble.StoreConflict, NodeTrouble.StoreCopying, NodeTrouble.DeadLettersBlocked,
         NodeTrouble.LoginFailing, NodeTrouble.CertificateExpired, NodeTrouble.CertificateExpiring,
-        NodeTrouble.DamagedFile, NodeTrouble.Repaired,
+        NodeTrouble.DamagedFile, NodeTrouble.Repaired, NodeTrouble.RecordsDropped,
     ];
 
     /// <summary>Read on first use, because health checks do not need the free space.</summary>

@@ -2,6 +2,8 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Maintenance.Health;
+using Testbed.Maintenance.Queries;
 using Testbed.Node.Serving;
 using Testbed.Node.Settings;
 using Testbed.Sim;
@@ -126,6 +128,22 @@ public sealed class RestartTrialTests
         var checkup = Ask().Single(it => it.NodeId == id.Value);
 
         Assert.Contains("the connection is refused", Assert.Single(checkup.Unchecked));
+    }
+
+    [Fact]
+    public void A_node_that_does_not_answer_its_trial_is_a_problem_but_a_gap_in_its_answer_is_none()
+    {
+        var (silent, other) = (_bench.Others[0], _bench.Others[1]);
+        var check = _bench.Run(() => HealthCheck.Run(new ClusterQueries(_bench.Cluster)));
+        GiveNextStart(other, new NextStart(null) { Unchecked = ["its pipe"] });
+        _bench.World.Node(silent).Pause(_bench.World.Now.PlusMs(60_000));
+
+        var result = _bench.Run(check.WithRestarts).WithSilentNodes();
+
+        Assert.Empty(check.WithSilentNodes().Problems);
+        var problem = Assert.Single(result.Problems, static it => it.Kind == ClusterProblem.ClusterUnknown);
+        Assert.Equal(silent.Value, problem.Node);
+        Assert.Equal(other.Value, Assert.Single(result.Unchecked).Node);
     }
 
     /// <summary>Changes controller.quorum.voters for the next start of node 1.</summary>

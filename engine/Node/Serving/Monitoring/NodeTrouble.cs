@@ -27,6 +27,7 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
     public const string StoreCopying = "store-copying";
     public const string ObjectDamaged = "object-damaged";
     public const string DeadLettersBlocked = "dead-letters-blocked";
+    public const string RecordsDropped = "records-dropped";
     public const string LoginFailing = "login-failing";
     public const string CertificateExpired = "certificate-expired";
     public const string CertificateExpiring = "certificate-expiring";
@@ -48,10 +49,10 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
 
     /// <summary>
     /// Whether a health check is told of it. A certificate that is still valid must not fail a script, and
-    /// neither must a repair, which only a check that asks for it takes as a warning.
+    /// neither must a repair or a drop, which only a check that asks for them takes as warnings.
     /// </summary>
     public bool IsTold(bool wantsRepairs) =>
-        Kind != CertificateExpiring && (Kind != Repaired || wantsRepairs);
+        Kind != CertificateExpiring && (Kind is not (Repaired or RecordsDropped) || wantsRepairs);
 
     /// <summary>Measures the disks, so that an idle node also notices a full one.</summary>
     public static IEnumerable<NodeTrouble> OfDisks(IEnumerable<LogDirectory> directories) =>

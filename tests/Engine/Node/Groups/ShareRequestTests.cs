@@ -114,6 +114,9 @@ public sealed class ShareRequestTests
         }
 
         Assert.Equal([new("g", new("t", 0), 0, 1, 5)], reports.Dropped);
+        var warning = Assert.Single(_bench.Status.Troubles);
+        Assert.Equal(("records-dropped", "g"), (warning.Kind, warning.Subject));
+        Assert.False(warning.IsTold(wantsRepairs: false));    // an earlier release would fail its check
     }
 
     [Fact]
