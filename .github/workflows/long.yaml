@@ -72,7 +72,7 @@ jobs:
           fetch-depth: 0    # the chart is upgraded from the last release
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - uses: actions/download-artifact@v4
         with:
           name: kafka

@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - name: Commands, brokers in a test, and cultures
         run: dotnet test -c Release tests/Platforms
       - name: Hashes of 50 seeds and of a failing service test

@@ -21,7 +21,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - name: Install JUnit and the clients
         run: source .ci/setup.sh && install_packages && install_node_client
       - run: .ci/release artifacts/release
@@ -54,7 +54,7 @@ jobs:
           python-version: '3.13'
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 26
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
