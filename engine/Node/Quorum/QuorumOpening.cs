@@ -135,8 +135,7 @@ internal sealed class QuorumOpening
             NewCore(saved, new LogOutline(log.Epochs.Starts, oldest, log.End, newest), voters))
         {
             BootstrapRecords = founding,
-            StoredCredentials =
-                [.. (newest == default ? founding : snapshot!.Records).Where(IsCredential), .. _credentials],
+            StoredCredentials = CredentialsAfter(newest == default ? founding : snapshot!.Records),
         };
         _settings.Opened?.Invoke(quorum);
         quorum.Start(newest == default ? null : snapshot, isAllowed ? null : guard);
@@ -162,6 +161,9 @@ internal sealed class QuorumOpening
     /// <summary>Such a node must not found the restored cluster, so it votes once it has caught up.</summary>
     private bool LacksBackup(ElectionState? saved, IReadOnlyList<IMetadataRecord> founding) =>
         saved is null && founding is [] && RestoredIds.Has(_settings.ClusterId);
+
+    private List<IMetadataRecord> CredentialsAfter(IEnumerable<IMetadataRecord> first) =>
+        [.. first.Where(IsCredential), .. _credentials];
 
     private static bool IsCredential(IMetadataRecord record) =>
         record is UserScramCredentialRecord or RemoveUserScramCredentialRecord;
