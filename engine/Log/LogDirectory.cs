@@ -28,11 +28,11 @@ internal sealed class LogDirectory
         Syncs = new SharedSyncs(shard, this);
         Waits = new WriteWaits(shard);
         Repairs = new RepairHistory(shard, this);
-        RecoveryPoints = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.RecoveryPointFile, Fail);
-        LogStarts = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.LogStartFile, Fail);
-        HighWatermarks = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.HighWatermarkFile, Fail);
-        CleanerOffsets = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.CleanerFile, Fail);
-        CopiedGaps = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.CopiedGapsFile, Fail);
+        RecoveryPoints = new OffsetCheckpointFile(shard, this, OffsetCheckpoint.RecoveryPointFile);
+        LogStarts = new OffsetCheckpointFile(shard, this, OffsetCheckpoint.LogStartFile, hasCopy: true);
+        HighWatermarks = new OffsetCheckpointFile(shard, this, OffsetCheckpoint.HighWatermarkFile);
+        CleanerOffsets = new OffsetCheckpointFile(shard, this, OffsetCheckpoint.CleanerFile);
+        CopiedGaps = new OffsetCheckpointFile(shard, this, OffsetCheckpoint.CopiedGapsFile, hasCopy: true);
     }
 
     public IDisk Disk { get; }

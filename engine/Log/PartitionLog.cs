@@ -125,6 +125,8 @@ internal sealed class PartitionLog
 
     public LogCompaction Compaction => field ??= new LogCompaction(_shard, this);
 
+    internal DroppedRecords Dropped => field ??= new DroppedRecords(_shard, this);
+
     internal AsyncLock SegmentLock => _upkeep.SegmentLock;
 
     internal LogStore Store => _store;

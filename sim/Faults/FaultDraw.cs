@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Wire;
 
 namespace Testbed.Sim.Faults;
@@ -28,7 +29,7 @@ internal sealed class FaultDraw(
     ];
 
     private static ImmutableArray<string> Suffixes { get; } =
-        [".index", ".timeindex", ".snapshot", "checkpoint"];
+        [".index", ".timeindex", ".snapshot", "checkpoint", SyncJournal.FileName];
 
     /// <summary>The client APIs to pick from, weighted towards those that change state.</summary>
     private static ReadOnlySpan<ApiKey> Apis =>

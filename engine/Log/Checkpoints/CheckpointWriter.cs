@@ -6,9 +6,10 @@ namespace Testbed.Log;
 
 /// <summary>
 /// Serializes the writes to one checkpoint file. Callers that arrive during a write share the next write,
-/// which takes the content that is current when it starts.
+/// which takes the content that is current when it starts. With several paths, it writes them in order.
 /// </summary>
-internal sealed class CheckpointWriter(IShard shard, IDisk disk, string path, Func<string> content)
+internal sealed class CheckpointWriter(
+    IShard shard, IDisk disk, IReadOnlyList<string> paths, Func<string> content)
 {
     private List<EngineOp<bool>> _waiting = [];
     private bool _isWriting;
@@ -34,7 +35,11 @@ internal sealed class CheckpointWriter(IShard shard, IDisk disk, string path, Fu
         {
             var served = _waiting;
             _waiting = [];
-            var isWritten = await AtomicText.Write(disk, path, content()) == IoStatus.Ok;
+            var (text, isWritten) = (content(), true);
+            foreach (var path in paths)
+            {
+                isWritten = isWritten && await AtomicText.Write(disk, path, text) == IoStatus.Ok;
+            }
             foreach (var one in served)
             {
                 one.Complete(isWritten);

@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
-using System.Text;
+using System.Linq;
 using Testbed.Foundation;
 
 namespace Testbed.Log;
@@ -10,11 +10,17 @@ namespace Testbed.Log;
 /// Formats and parses Kafka's offset checkpoint files, which store one offset per partition.
 /// <code>
 /// 0                      version
-/// 2                      number of lines that follow
+/// 3                      number of lines that follow
 /// topic partition offset
 /// topic partition offset
+/// #7-1a2b3c4d 0 0        the number of this write, and a checksum of that number and the entries
 /// </code>
 /// </summary>
+/// <remarks>
+/// Kafka's format has no checksum, so ours has the form of an entry for a topic that cannot exist. Kafka
+/// ignores that entry, and leaves it out when it writes the file. A file without it is therefore Kafka's, and
+/// a file with a wrong one is damaged.
+/// </remarks>
 internal static class OffsetCheckpoint
 {
     public const string LogStartFile = "log-start-offset-checkpoint";
@@ -25,33 +31,52 @@ internal static class OffsetCheckpoint
     // Stores the offset below which compaction, on any replica, may have left gaps. Kafka has no such file.
     public const string CopiedGapsFile = "copied-gaps-offset-checkpoint";
     private const string Version = "0";
+    private const char ChecksumSign = '#';
 
-    public static string Format(SortedDictionary<TopicPartition, Offset> offsets)
+    public static string Format(SortedDictionary<TopicPartition, Offset> offsets, long writeNumber = 0)
     {
-        var text = new StringBuilder();
-        text.Append("0\n").Append(offsets.Count).Append('\n');
-        foreach (var (partition, offset) in offsets)
-        {
-            text.Append(partition.Topic).Append(' ').Append(partition.Partition)
-                .Append(' ').Append(offset.Value).Append('\n');
-        }
-        return text.ToString();
+        var entries = offsets.Select(static it => $"{it.Key.Topic} {it.Key.Partition} {it.Value.Value}");
+        List<string> lines = [.. entries];
+        lines.Add(ChecksumLine(writeNumber, lines));
+        return $"{Version}\n{lines.Count}\n{string.Join('\n', lines)}\n";
     }
 
-    /// <summary>Returns null if the text is malformed.</summary>
-    public static SortedDictionary<TopicPartition, Offset>? TryParse(string text)
+    /// <summary>Returns null if the text is malformed or has a wrong checksum.</summary>
+    public static SortedDictionary<TopicPartition, Offset>? TryParse(string text) => TryRead(text)?.Offsets;
+
+    /// <inheritdoc cref="TryParse"/>
+    public static StoredOffsets? TryRead(string text)
     {
-        var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        if (lines.Length < 2
-            || lines[0] != Version
-            || !int.TryParse(lines[1], CultureInfo.InvariantCulture, out var count)
-            || lines.Length != count + 2)
+        var invariant = CultureInfo.InvariantCulture;
+        if (text.Split('\n', StringSplitOptions.RemoveEmptyEntries) is not [Version, var size, .. var lines]
+            || !int.TryParse(size, invariant, out var count)
+            || lines.Length != count)
         {
             return null;
         }
+        if (Array.FindIndex(lines, static line => line[0] == ChecksumSign) is not (>= 0 and var index))
+        {
+            return Entries(lines) is { } offsets ? new(offsets, WriteNumber: null) : null;
+        }
+        string[] entries = [.. lines[..index], .. lines[(index + 1)..]];
+        return long.TryParse(lines[index][1..].Split('-')[0], NumberStyles.None, invariant, out var number)
+            && lines[index] == ChecksumLine(number, entries)
+            && Entries(entries) is { } verified
+                ? new(verified, number)
+                : null;
+    }
+
+    private static string ChecksumLine(long writeNumber, IEnumerable<string> entries)
+    {
+        var checksum = SealedText.SealOf(string.Join('\n', entries.Prepend($"{writeNumber}")));
+        return $"{ChecksumSign}{writeNumber}-{checksum} 0 0";
+    }
+
+    private static SortedDictionary<TopicPartition, Offset>? Entries(string[] lines)
+    {
         var invariant = CultureInfo.InvariantCulture;
         var offsets = new SortedDictionary<TopicPartition, Offset>();
-        foreach (var line in lines.AsSpan(2))
+        foreach (var line in lines)
         {
             var columns = line.Split(' ');
             if (columns.Length != 3
@@ -65,3 +90,8 @@ internal static class OffsetCheckpoint
         return offsets;
     }
 }
+
+/// <summary>The content of an offset checkpoint file.</summary>
+/// <param name="Offsets">The entries.</param>
+/// <param name="WriteNumber">Rises with each write. Null if the file has no checksum.</param>
+internal sealed record StoredOffsets(SortedDictionary<TopicPartition, Offset> Offsets, long? WriteNumber);

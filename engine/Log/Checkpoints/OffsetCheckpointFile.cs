@@ -9,12 +9,26 @@ namespace Testbed.Log;
 /// An offset checkpoint file of a log directory, cached in memory. Entries have no topic id, so a deleted
 /// topic's entries must be removed before its name is reused. A failed write takes the log directory offline.
 /// </summary>
+/// <remarks>
+/// <para>
+/// One flipped bit can turn the log start offset 100 into 900. When that replica leads, all others delete 800
+/// records. So no file with a wrong <see cref="OffsetCheckpoint">checksum</see> is believed.
+/// </para>
+/// <para>
+/// Most of these files only save work, and a node does without a damaged one. The others have a copy, which
+/// is written first and has the same number. If the file is damaged, missing or older than its copy, the copy
+/// replaces it. A file that Kafka has written has no checksum, and is believed until the next write adds one.
+/// </para>
+/// </remarks>
 internal sealed class OffsetCheckpointFile
 {
-    private readonly IDisk _disk;
+    public const string CopySuffix = ".copy";
+
+    private readonly IShard _shard;
+    private readonly LogDirectory _directory;
     private readonly string _name;
+    private readonly string? _copyName;
     private readonly SortedDictionary<TopicPartition, Offset> _offsets = [];
-    private readonly Action<string> _fail;
 
     /// <summary>
     /// The partitions that are lower in memory than in the file, and the write that saves each.
@@ -22,52 +36,56 @@ internal sealed class OffsetCheckpointFile
     private readonly SortedDictionary<TopicPartition, long> _lowered = [];
 
     private readonly CheckpointWriter _writer;
-    private long _writeCount;
+    private long _writeCount;     // the writes that this process has requested
+    private long _writeNumber;    // of the latest write, also of an earlier process
     private bool _isChanged;    // an offset changed since the last write was requested
     private bool _isUnread;     // the file may have entries that are not in memory
 
     /// <param name="shard">The shard that owns the file.</param>
-    /// <param name="disk">The disk of the log directory.</param>
+    /// <param name="directory">The log directory.</param>
     /// <param name="name">The file name.</param>
-    /// <param name="fail">Called with an error message when a write fails.</param>
-    public OffsetCheckpointFile(IShard shard, IDisk disk, string name, Action<string> fail)
+    /// <param name="hasCopy">Whether a node needs these offsets, so that the file has a copy.</param>
+    public OffsetCheckpointFile(IShard shard, LogDirectory directory, string name, bool hasCopy = false)
     {
-        _disk = disk;
+        _shard = shard;
+        _directory = directory;
         _name = name;
-        _fail = fail;
-        _writer = new CheckpointWriter(shard, disk, name, () => OffsetCheckpoint.Format(_offsets));
+        _copyName = hasCopy ? name + CopySuffix : null;
+        _writer = new CheckpointWriter(
+            shard,
+            directory.Disk,
+            _copyName is null ? [name] : [_copyName, name],
+            () => OffsetCheckpoint.Format(_offsets, ++_writeNumber));
     }
+
+    public string Name => _name;
+
+    private IDisk Disk => _directory.Disk;
 
     /// <summary>
     /// Loads the offsets. Returns NotFound if the file is missing, and Failed if it is unreadable or
-    /// malformed; no offsets are loaded in either case. Also syncs the directory, because a killed process
-    /// may have left a file that a power failure could still revert.
+    /// damaged; no offsets are loaded in either case, unless the copy has them.
     /// </summary>
     public async EngineTask<IoStatus> Read()
     {
-        var (status, text) = await AtomicText.Read(_disk, _name);
+        var (status, stored) = await Read(_name);
+        var copy = _copyName is null ? null : (await Read(_copyName)).Stored;
+        if (stored is { WriteNumber: null })
+        {
+            // Kafka has written the file, so the copy is outdated.
+            (copy, status) = (null, await DeleteCopy());
+        }
+        if (copy is not null && !(copy.WriteNumber <= stored?.WriteNumber))
+        {
+            return await Restore(copy, status, stored?.WriteNumber ?? 0);
+        }
         if (status == IoStatus.Ok)
         {
-            status = (await _disk.SyncDirectory("")).Status;
+            Load(stored!);
+            _isChanged = _writeNumber == 0 || (_copyName is not null && copy?.WriteNumber != _writeNumber);
         }
-        if (status != IoStatus.Ok)
-        {
-            _isUnread = status != IoStatus.NotFound;
-            return status;
-        }
-        if (text!.Length == 0)
-        {
-            return IoStatus.NotFound;    // Kafka creates these files empty
-        }
-        if (OffsetCheckpoint.TryParse(text) is not { } offsets)
-        {
-            return IoStatus.Failed;
-        }
-        foreach (var (partition, offset) in offsets)
-        {
-            _offsets[partition] = offset;
-        }
-        return IoStatus.Ok;
+        _isUnread = status is not (IoStatus.Ok or IoStatus.NotFound);
+        return status;
     }
 
     /// <summary>Returns the partition's offset, or zero if it has no entry.</summary>
@@ -98,6 +116,9 @@ internal sealed class OffsetCheckpointFile
             _isChanged = true;
         }
     }
+
+    /// <summary>Lets the next <see cref="Write"/> replace the file, even if no offset changes.</summary>
+    public void Renew() => _isChanged = true;
 
     /// <summary>Sets the offset and writes the file durably. Returns false if the write failed.</summary>
     public EngineTask<bool> Save(TopicPartition partition, Offset offset)
@@ -139,6 +160,52 @@ internal sealed class OffsetCheckpointFile
         }
     }
 
+    /// <summary>
+    /// Also syncs the directory, because a killed process may have left a file that a power failure could
+    /// still revert.
+    /// </summary>
+    private async EngineTask<(IoStatus Status, StoredOffsets? Stored)> Read(string name)
+    {
+        var (status, text) = await AtomicText.Read(Disk, name);
+        if (status == IoStatus.Ok)
+        {
+            status = (await Disk.SyncDirectory("")).Status;
+        }
+        if (status != IoStatus.Ok || text is "")
+        {
+            return (status == IoStatus.Ok ? IoStatus.NotFound : status, null);    // Kafka creates them empty
+        }
+        return OffsetCheckpoint.TryRead(text!) is { } stored ? (status, stored) : (IoStatus.Failed, null);
+    }
+
+    private async EngineTask<IoStatus> DeleteCopy() =>
+        _copyName is not null && (await Disk.Delete(_copyName)).Status is not IoStatus.NotFound and var status
+            ? status
+            : IoStatus.Ok;
+
+    /// <summary>A crash between the two writes leaves the copy one write ahead. That is no damage.</summary>
+    private async EngineTask<IoStatus> Restore(StoredOffsets copy, IoStatus status, long ownNumber)
+    {
+        Load(copy);
+        if (status is not (IoStatus.Ok or IoStatus.NotFound) || _writeNumber > ownNumber + 1)
+        {
+            _shard.Trace.Mark("checkpoint-restored");
+            _directory.Repairs.Add(
+                RepairKinds.File, $"{_name} was damaged, missing or outdated, and is written from its copy");
+        }
+        var text = OffsetCheckpoint.Format(_offsets, _writeNumber);
+        return await AtomicText.Write(Disk, _name, text) == IoStatus.Ok ? IoStatus.Ok : IoStatus.Failed;
+    }
+
+    private void Load(StoredOffsets stored)
+    {
+        _writeNumber = stored.WriteNumber ?? 0;
+        foreach (var (partition, offset) in stored.Offsets)
+        {
+            _offsets[partition] = offset;
+        }
+    }
+
     /// <summary>Until the next write has ended, the file still has the entry.</summary>
     private bool Remove(TopicPartition partition)
     {
@@ -162,7 +229,7 @@ internal sealed class OffsetCheckpointFile
         _isUnread &= !isWritten;
         if (!isWritten)
         {
-            _fail($"{_disk.Name}/{_name} cannot be written");
+            _directory.Fail($"{Disk.Name}/{_name} cannot be written");
         }
         return isWritten;
     }

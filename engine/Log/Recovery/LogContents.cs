@@ -24,6 +24,9 @@ internal sealed class LogContents(IShard shard, IDisk disk, string directory, Pr
 
     public bool HasLostSegment { get; private set; }
 
+    /// <summary>The files of <see cref="DroppedRecords"/>.</summary>
+    public List<string> Dropped { get; } = [];
+
     public bool Has(string name) => _names.Contains(name);
 
     public bool Has(Offset baseOffset, string suffix) => Has(LogFileNames.OfSegment(baseOffset, suffix));
@@ -41,6 +44,7 @@ internal sealed class LogContents(IShard shard, IDisk disk, string directory, Pr
             return $"directory {directory} in {disk.Name} cannot be listed";
         }
         _names = [.. listing.Names];
+        Dropped.AddRange(listing.Names.Where(DroppedRecords.IsName));
         var indexes = new List<(string Name, Offset Base)>();
         var leftovers = new List<string>();
         for (var i = 0; i < listing.Names.Count; i++)

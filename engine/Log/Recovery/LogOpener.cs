@@ -76,6 +76,7 @@ internal static class LogOpener
             IsDamaged = isDamaged && !logDir.IsOffline,
             KeptStart = opening.KeptStart,
         };
+        log.Dropped.Files = contents.Dropped;
         CheckStart(shard.Trace, log, isAdopted ? null : opening.KeptStart?.Before, opening.StartOffset);
         TraceOpened(shard.Trace, log, recovery.State);
         return log;

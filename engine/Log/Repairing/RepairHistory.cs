@@ -119,5 +119,8 @@ internal static class RepairKinds
     /// <summary>A leader has replaced its manifest in the object store.</summary>
     public const string Manifest = "manifest";
 
-    public static IReadOnlyList<string> All => [Batches, Replica, Metadata, Manifest];
+    /// <summary>A starting node has replaced or given up a damaged checkpoint or journal.</summary>
+    public const string File = "file";
+
+    public static IReadOnlyList<string> All => [Batches, Replica, Metadata, Manifest, File];
 }

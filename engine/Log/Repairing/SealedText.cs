@@ -36,5 +36,6 @@ internal static class SealedText
                 : [];
     }
 
-    private static string SealOf(string text) => $"{Crc32C.Of(Encoding.UTF8.GetBytes(text)):x8}";
+    /// <summary>Returns the checksum of a text in eight digits.</summary>
+    public static string SealOf(string text) => $"{Crc32C.Of(Encoding.UTF8.GetBytes(text)):x8}";
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 
 namespace Testbed.Log;
@@ -12,50 +13,58 @@ namespace Testbed.Log;
 /// An operator or Kafka may have replaced a segment since the crash. An entry is therefore written only after
 /// the very batch that it followed, and never over another valid batch.
 /// </remarks>
-internal sealed class JournalReplay(IShard shard, IDisk disk)
+internal sealed class JournalReplay(IShard shard, LogDirectory directory)
 {
+    private readonly IDisk _disk = directory.Disk;
+
     /// <summary>
     /// Returns an error message, or null once the segments are synced and the journal is empty.
     /// </summary>
-    public async EngineTask<string?> Run()
+    /// <param name="onDamaged">
+    /// Durably notes that the logs may lack synced records, before the journal that shows it is emptied.
+    /// Returns false on a disk error.
+    /// </param>
+    public async EngineTask<string?> Run(Func<EngineTask<bool>> onDamaged)
     {
-        var (status, content) = await AtomicFile.Read(disk, SyncJournal.FileName, SyncJournal.SizeBytesMax);
-        if (status == IoStatus.NotFound || content is [])
+        var name = $"{_disk.Name}/{SyncJournal.FileName}";
+        var (status, bytes) = await AtomicFile.Read(_disk, SyncJournal.FileName, SyncJournal.SizeBytesMax);
+        if (bytes is null && status != IoStatus.NotFound)
         {
-            return null;
-        }
-        if (content is null)
-        {
-            return $"{disk.Name}/{SyncJournal.FileName} cannot be read; check the disk and its permissions. "
+            return $"{name} cannot be read; check the disk and its permissions. "
                 + "After a power failure, that file may have the only copy of acknowledged records";
         }
-        foreach (var (path, entries) in BySegment(content))
+        var headerProof = _disk.Keep(SyncJournal.FileName);
+        if (bytes is null or [] && headerProof.Before < 0)
         {
-            if (await Repeat(path, entries) is not (IoStatus.Ok or IoStatus.NotFound) and var failure)
+            headerProof.Forget();
+            return null;
+        }
+        var contents = JournalContents.Of(bytes);
+        if (contents.LacksSynced || (headerProof.Before >= 0 && !contents.HasHeader))
+        {
+            shard.Trace.Mark("journal-damaged");
+            directory.Repairs.Add(
+                RepairKinds.File,
+                $"{SyncJournal.FileName} was damaged or missing, so other replicas must supply its records");
+            if (!await onDamaged())
             {
-                return $"the records in {disk.Name}/{SyncJournal.FileName} cannot be written to {path} "
-                    + $"({failure}); check the disk, its free space and its permissions";
+                return $"{_disk.Name} cannot be written; check the disk and its permissions";
             }
         }
-        return await EmptyJournal() ? null : $"{disk.Name}/{SyncJournal.FileName} cannot be emptied";
-    }
-
-    private static SortedDictionary<string, List<SyncJournalEntry>> BySegment(ReadOnlyMemory<byte> journal)
-    {
-        var segments = new SortedDictionary<string, List<SyncJournalEntry>>(StringComparer.Ordinal);
-        ulong? generation = null;
-        while (SyncJournalEntry.Take(ref journal, generation) is { } entry)
+        foreach (var entries in contents.Entries.GroupBy(static it => it.Path, StringComparer.Ordinal))
         {
-            generation = entry.Generation;
-            segments.TryAdd(entry.Path, []);
-            segments[entry.Path].Add(entry);
+            if (await Repeat(entries.Key, [.. entries]) is not (IoStatus.Ok or IoStatus.NotFound) and var why)
+            {
+                return $"the records in {name} cannot be written to {entries.Key} ({why}); check the disk, "
+                    + "its free space and its permissions";
+            }
         }
-        return segments;
+        return await EmptyJournal(headerProof) ? null : $"{name} cannot be emptied";
     }
 
     private async EngineTask<IoStatus> Repeat(string path, List<SyncJournalEntry> entries)
     {
-        var opened = await disk.Open(path, OpenMode.Existing);
+        var opened = await _disk.Open(path, OpenMode.Existing);
         if (opened.File is not { } segment)
         {
             return opened.Status;
@@ -65,14 +74,14 @@ internal sealed class JournalReplay(IShard shard, IDisk disk)
         {
             status = await Repeat(segment, entries[i]);
         }
-        status = status == IoStatus.Ok ? (await disk.Sync(segment)).Status : status;
-        disk.Close(segment);
+        status = status == IoStatus.Ok ? (await _disk.Sync(segment)).Status : status;
+        _disk.Close(segment);
         return status;
     }
 
     private async EngineTask<IoStatus> Repeat(IFile segment, SyncJournalEntry entry)
     {
-        var window = new FileWindow(shard, disk, segment);
+        var window = new FileWindow(shard, _disk, segment);
         var isLost = await IsLost(window, entry);
         window.Release();
         if (window.HasFailed || !isLost)
@@ -80,7 +89,7 @@ internal sealed class JournalReplay(IShard shard, IDisk disk)
             return window.HasFailed ? IoStatus.Failed : IoStatus.Ok;
         }
         shard.Trace.Mark("journal-entry-replayed");
-        return (await disk.Write(segment, entry.Previous.EndBytes, [entry.Batches])).Status;
+        return (await _disk.Write(segment, entry.Previous.EndBytes, [entry.Batches])).Status;
     }
 
     /// <summary>Whether the segment lacks the entry's bytes, and is the file that they belong to.</summary>
@@ -104,14 +113,16 @@ internal sealed class JournalReplay(IShard shard, IDisk disk)
         return !hasOther;
     }
 
-    private async EngineTask<bool> EmptyJournal()
+    private async EngineTask<bool> EmptyJournal(IKeptNumber headerProof)
     {
-        if ((await disk.Open(SyncJournal.FileName, OpenMode.Existing)).File is not { } journal)
+        var opened = await _disk.Open(SyncJournal.FileName, OpenMode.Existing);
+        if (opened.File is not { } journal)
         {
-            return false;
+            return opened.Status == IoStatus.NotFound
+                && await SyncJournal.Empty(_disk, journal: null, headerProof) == IoStatus.Ok;
         }
-        var status = await SyncJournal.Empty(disk, journal);
-        disk.Close(journal);
+        var status = await SyncJournal.Empty(_disk, journal, headerProof);
+        _disk.Close(journal);
         return status == IoStatus.Ok;
     }
 }

@@ -43,9 +43,9 @@ internal sealed class SharedSyncs(IShard shard, LogDirectory directory) : IWork
     private bool _isRunning;          // SyncAll is running or scheduled
 
     /// <summary>Replays the journal of the previous process. Returns an error message, or null.</summary>
-    public async EngineTask<string?> Recover()
+    public async EngineTask<string?> Recover(Func<EngineTask<bool>> onDamaged)
     {
-        var problem = await new JournalReplay(shard, _disk).Run();
+        var problem = await new JournalReplay(shard, directory).Run(onDamaged);
         _journal = problem is null ? new SyncJournal(shard, _disk, directory.Room) : null;
         return problem;
     }
@@ -108,6 +108,10 @@ internal sealed class SharedSyncs(IShard shard, LogDirectory directory) : IWork
             _whenSynced.RemoveRange(0, waitCount);
             _running.Clear();
             _segments.Clear();
+            if (_journal is not null && !directory.IsOffline && !await _journal.NoteSynced())
+            {
+                directory.Fail($"writing to log directory {_disk.Name} failed");
+            }
         }
         _isRunning = false;
     }

@@ -9,9 +9,15 @@ namespace Testbed.Log;
 /// <see cref="SharedSyncs"/> explains its use. Entries collect in memory, and one write adds them all.
 /// </summary>
 /// <remarks>
+/// <para>
 /// A full journal begins again at its start, because overwriting a file needs neither new blocks nor new
 /// pages. The generation of the entries is random, since an old record could otherwise pose as the next
 /// entry.
+/// </para>
+/// <para>
+/// The <see cref="JournalContents">header</see> reveals damage to the entries. A kept number reveals the loss
+/// of the header or the whole file: that number exists only while the header is durable.
+/// </para>
 /// </remarks>
 internal sealed class SyncJournal(IShard shard, IDisk disk, DiskRoom room)
 {
@@ -27,10 +33,14 @@ internal sealed class SyncJournal(IShard shard, IDisk disk, DiskRoom room)
     private Entries _writing = new();
     private IFile? _file;    // created at the first write
     private int _endBytes;    // of this generation's entries
+    private int _unnotedBytes;    // a synced end that the header lacks, or 0
     private ulong _generation;
+    private IKeptNumber? _headerProof;
 
     /// <summary>Whether the file has bytes, also of entries that no longer count.</summary>
     public bool HasBytes => _file?.Length > 0;
+
+    private int NextEndBytes => int.Max(_endBytes, JournalContents.HeaderBytes) + _pending.SizeBytes;
 
     /// <summary>Copies a write for the next <see cref="Write"/>. Returns false if too many wait.</summary>
     public bool TryAdd(
@@ -52,8 +62,8 @@ internal sealed class SyncJournal(IShard shard, IDisk disk, DiskRoom room)
     /// Takes the space for the pending entries. Returns false if the file or the disk is full.
     /// </summary>
     public bool TryMakeRoom() =>
-        _endBytes + _pending.SizeBytes <= shard.Knobs.SyncJournalBytes
-        && room.TryTakeSpare(long.Max(0, _endBytes + _pending.SizeBytes - (_file?.Length ?? 0)));
+        NextEndBytes <= shard.Knobs.SyncJournalBytes
+        && room.TryTakeSpare(long.Max(0, NextEndBytes - (_file?.Length ?? 0)));
 
     public void DropPending() => _pending.Release();
 
@@ -63,17 +73,40 @@ internal sealed class SyncJournal(IShard shard, IDisk disk, DiskRoom room)
     /// </summary>
     public async EngineTask<IoStatus> Write(IReadOnlyList<IFile> segments)
     {
+        var endBytes = NextEndBytes;
         (_writing, _pending) = (_pending, _writing);
         var status = _file is null ? await Create() : IoStatus.Ok;
         if (status == IoStatus.Ok)
         {
-            _generation = _endBytes == 0 ? shard.Random(FileName).Next() : _generation;
+            var bytes = _endBytes == 0 ? [BeginGeneration(), .. _writing.Bytes] : _writing.Bytes;
             _writing.Seal(_generation);
-            status = (await disk.Write(_file!, _endBytes, _writing.Bytes)).Status;
-            _endBytes += _writing.SizeBytes;
+            status = (await disk.Write(_file!, _endBytes, bytes)).Status;
+            _endBytes = endBytes;
         }
         _writing.Release();
-        return status == IoStatus.Ok ? (await disk.SyncTogether([_file!], segments)).Status : status;
+        status = status == IoStatus.Ok ? (await disk.SyncTogether([_file!], segments)).Status : status;
+        _unnotedBytes = status == IoStatus.Ok ? _endBytes : 0;
+        return status;
+    }
+
+    /// <summary>
+    /// Writes the end of the last sync into the header. Call it after the acknowledgements, which need not
+    /// wait for it. Returns false on a disk error.
+    /// </summary>
+    public async EngineTask<bool> NoteSynced()
+    {
+        if (_unnotedBytes == 0)
+        {
+            return true;
+        }
+        if (_headerProof is null)
+        {
+            _headerProof = disk.Keep(FileName);
+            _headerProof.Set(0, synced: 0);
+        }
+        var header = JournalContents.Header(_generation, _unnotedBytes);
+        _unnotedBytes = 0;
+        return (await disk.Write(_file!, 0, [header])).Status is IoStatus.Ok or IoStatus.NoSpace;
     }
 
     /// <summary>
@@ -87,22 +120,33 @@ internal sealed class SyncJournal(IShard shard, IDisk disk, DiskRoom room)
         {
             return IoStatus.Ok;
         }
-        if (erases)
+        if (!erases && await disk.Write(_file, 0, [BeginGeneration()]) is { Status: not IoStatus.NoSpace } it)
         {
-            return await Empty(disk, _file);
+            return (it.IsOk ? await disk.Sync(_file) : it).Status;
         }
-
-        // A replay stops at a first entry of size 0.
-        var ended = await disk.Write(_file, 0, [new byte[sizeof(int)]]);
-        return ended.Status == IoStatus.NoSpace
-            ? await Empty(disk, _file)
-            : (ended.IsOk ? await disk.Sync(_file) : ended).Status;
+        var proof = _headerProof;
+        _headerProof = null;
+        return await Empty(disk, _file, proof);
     }
 
-    public static async EngineTask<IoStatus> Empty(IDisk disk, IFile journal)
+    /// <summary>Durably forgets the proof of the header, and then truncates the file if it exists.</summary>
+    public static async EngineTask<IoStatus> Empty(IDisk disk, IFile? journal, IKeptNumber? headerProof)
     {
+        headerProof?.Forget();
+        var status = headerProof is null ? IoStatus.Ok : (await disk.SyncTogether([], [])).Status;
+        if (status != IoStatus.Ok || journal is null)
+        {
+            return status;
+        }
         var done = await disk.Truncate(journal, 0);
         return (done.IsOk ? await disk.Sync(journal) : done).Status;
+    }
+
+    /// <summary>Returns the header of a new generation.</summary>
+    private byte[] BeginGeneration()
+    {
+        _generation = shard.Random(FileName).Next();
+        return JournalContents.Header(_generation, JournalContents.HeaderBytes);
     }
 
     private async EngineTask<IoStatus> Create()

@@ -26,6 +26,8 @@ namespace Testbed.Log;
 internal readonly record struct SyncJournalEntry(
     ulong Generation, string Path, PreviousBatch Previous, ReadOnlyMemory<byte> Batches)
 {
+    public const int GenerationPosition = 8;
+
     private const int CheckedFrom = 8;
     private const int HeaderBytes = 32;
 
@@ -55,7 +57,7 @@ internal readonly record struct SyncJournalEntry(
     /// <summary>Completes an entry from <see cref="Format"/> once its generation is known.</summary>
     public static void Seal(Span<byte> entry, ulong generation)
     {
-        BinaryPrimitives.WriteUInt64BigEndian(entry[8..], generation);
+        BinaryPrimitives.WriteUInt64BigEndian(entry[GenerationPosition..], generation);
         BinaryPrimitives.WriteUInt32BigEndian(entry[4..], Crc32C.Of(entry[CheckedFrom..]));
     }
 
@@ -69,7 +71,7 @@ internal readonly record struct SyncJournalEntry(
         var sizeBytes = bytes.Length < HeaderBytes ? 0 : BinaryPrimitives.ReadInt32BigEndian(bytes);
         if (sizeBytes < HeaderBytes
             || sizeBytes > bytes.Length
-            || (generation is { } expected && BinaryPrimitives.ReadUInt64BigEndian(bytes[8..]) != expected)
+            || (generation is { } expected && GenerationOf(bytes) != expected)
             || BinaryPrimitives.ReadUInt32BigEndian(bytes[4..]) != Crc32C.Of(bytes[CheckedFrom..sizeBytes]))
         {
             return null;
@@ -80,13 +82,16 @@ internal readonly record struct SyncJournalEntry(
             Crc: BinaryPrimitives.ReadUInt32BigEndian(bytes[24..]));
         var pathEnd = HeaderBytes + BinaryPrimitives.ReadInt32BigEndian(bytes[28..]);
         var entry = new SyncJournalEntry(
-            BinaryPrimitives.ReadUInt64BigEndian(bytes[8..]),
+            GenerationOf(bytes),
             Encoding.UTF8.GetString(bytes[HeaderBytes..pathEnd]),
             previous,
             journal[pathEnd..sizeBytes]);
         journal = journal[sizeBytes..];
         return entry;
     }
+
+    public static ulong GenerationOf(ReadOnlySpan<byte> entry) =>
+        BinaryPrimitives.ReadUInt64BigEndian(entry[GenerationPosition..]);
 }
 
 /// <summary>

@@ -142,7 +142,7 @@ internal sealed record HealthCheck(string Summary, List<ClusterProblem> Problems
             .Concat(answers.SelectMany(OfBroker).Where(IsKept));
         var isWarning = ofNodes.ToLookup(static it =>
             it.Kind is NodeTrouble.WithoutEffect or NodeTrouble.SchemaSkipped or NodeTrouble.Repaired
-                or NodeTrouble.RecordsDropped);
+                or NodeTrouble.RecordsDropped or NodeTrouble.RecordsTruncated);
         var ofPartitions = HealthRules.OfPartitions(troubled, configs);
         return new(
             $"{running.Count} of {cluster.Brokers.Count} brokers, "

@@ -36,7 +36,7 @@ internal static class HealthRules
         NodeTrouble.RestartBlocked, HangingTransactions.Kind, NodeTrouble.WithoutEffect,
         NodeTrouble.SchemaSkipped, NodeTrouble.DiskSlow, NodeTrouble.BrokerDemoted,
         NodeTrouble.ReplicasDiffer, NodeTrouble.DamagedFile, NodeTrouble.Repaired,
-        NodeTrouble.RecordsDropped,
+        NodeTrouble.RecordsDropped, NodeTrouble.RecordsTruncated,
         ClusterProblem.ClusterUnknown, ClusterProblem.QuorumUnknown, ClusterProblem.TopicsUnknown,
         ClusterProblem.DirectoriesUnknown,
     ];

@@ -260,7 +260,7 @@ internal sealed class FollowedPartition(
         {
             return await ResetLogTo(leader.Start, leader.Producers);
         }
-        return Log.EndOffset <= leader.End || await Truncate(leader.End);
+        return Log.EndOffset <= leader.End || await Truncate(leader.End, diverged: leader.End);
     }
 
     /// <summary>
@@ -272,13 +272,14 @@ internal sealed class FollowedPartition(
     {
         var isAllNewer = Log.Epochs.Starts is [var first, ..] && first.Epoch > known.Epoch;
         var point = Log.Epochs.TruncationPoint(known, partition.HighWatermark, Log.EndOffset);
+        var diverged = point;
         if (point < Offset.Min(Log.EndOffset, Log.LogDir.GapsEnd(partition.Name)) && MayCopyAgain)
         {
             // An election has lost committed records, and compaction may have removed older values for them.
             node.Shard.Trace.Mark("compacted-replica-emptied");
             point = Offset.Zero;
         }
-        if (!await Truncate(point))
+        if (!await Truncate(point, diverged))
         {
             return false;
         }
@@ -290,9 +291,20 @@ internal sealed class FollowedPartition(
     /// <summary>
     /// Truncates the log where it diverges from the leader's. Returns false on a disk error.
     /// </summary>
-    private async EngineTask<bool> Truncate(Offset at)
+    /// <param name="at">The new log end offset.</param>
+    /// <param name="diverged">
+    /// The leader lacks the records from here on. They are kept aside if they may have been committed. After
+    /// a restart the high watermark is too low to tell, but the election has then recorded a possible loss.
+    /// </param>
+    private async EngineTask<bool> Truncate(Offset at, Offset? diverged = null)
     {
+        var mayBeCommitted = diverged < partition.HighWatermark
+            || (diverged < Log.EndOffset && node.ImageOf(partition)?.Loss is not null);
         LockForTruncation(at);
+        if (mayBeCommitted)
+        {
+            await Log.Dropped.Keep(diverged!.Value);
+        }
         var status = await Log.TruncateTo(at);
         partition.Unlock();
         return status == IoStatus.Ok;

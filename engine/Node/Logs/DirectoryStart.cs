@@ -3,6 +3,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Metadata;
+using Testbed.Node.Placement;
 
 namespace Testbed.Node.Logs;
 
@@ -35,7 +36,7 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
         {
             var problem = directory.IsOffline
                 ? null
-                : await Read(directory) ?? await TakeMarker(directory) ?? await directory.Syncs.Recover();
+                : await Read(directory) ?? await TakeMarker(directory) ?? await Replay(directory);
             if (problem is not null)
             {
                 directory.Fail(problem);
@@ -49,10 +50,10 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
     }
 
     /// <summary>
-    /// Reads the checkpoint files. Any file may be missing, but two must be readable if they exist. Without
-    /// the log start offsets, deleted records would reappear. Without CopiedGaps, recovery would mistake
-    /// offset gaps left by compaction for corruption and truncate the log there. The other files only avoid
-    /// repeated work.
+    /// Reads the checkpoint files. Any file may be missing, but two must be readable if they exist, or have
+    /// a readable copy. Without the log start offsets, deleted records would reappear. Without CopiedGaps,
+    /// recovery would mistake offset gaps left by compaction for corruption and truncate the log there. The
+    /// other files only avoid repeated work.
     /// </summary>
     private async EngineTask<string?> Read(LogDirectory directory)
     {
@@ -75,10 +76,20 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
             if (status is not (IoStatus.Ok or IoStatus.NotFound))
             {
                 shard.Trace.Mark("checkpoint-refused");
+                directory.Repairs.Add(RepairKinds.File, $"{file.Name} was damaged, and is written anew");
+                file.Renew();
             }
         }
         return null;
     }
+
+    /// <summary>
+    /// A damaged journal may have had the only durable copy of any topic's last records. Without its
+    /// <see cref="DurabilityFile"/>, the broker cannot tell the controller that it has kept them. That also
+    /// holds after further restarts, until the controller knows.
+    /// </summary>
+    private static EngineTask<string?> Replay(LogDirectory directory) =>
+        directory.Syncs.Recover(onDamaged: () => DurabilityFile.Delete(directory.Disk));
 
     /// <summary>
     /// Deletes the clean shutdown marker. If this returns an error message, no log in the directory may be

@@ -184,6 +184,7 @@ internal sealed class LogManager : IWork
                     ? $"the segment at offset {segment.BaseOffset} cannot be read"
                     : null;
                 _node.Tasks.Report(partition, ReplicaTask.Retention, problem);
+                await partition.Log.Dropped.DeleteExpired();
             }
         }
     }
@@ -197,13 +198,15 @@ internal sealed class LogManager : IWork
         return Write(static directory => directory.RecoveryPoints);
     }
 
-    private EngineTask WriteLogStarts()
+    /// <summary>Both files may still lack their checksum or their copy.</summary>
+    private async EngineTask WriteLogStarts()
     {
         foreach (var partition in Online().Where(static partition => partition.Log.IsStartWithinSegment))
         {
             partition.Log.LogDir.LogStarts.Set(partition.Name, partition.Log.StartOffset);
         }
-        return Write(static directory => directory.LogStarts);
+        await Write(static directory => directory.LogStarts);
+        await Write(static directory => directory.CopiedGaps);
     }
 
     private EngineTask WriteHighWatermarks()

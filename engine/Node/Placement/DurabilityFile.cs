@@ -11,6 +11,7 @@ namespace Testbed.Node.Placement;
 /// files ID                changes when the directory is replaced by a copy
 /// incarnations ID ...     the last registered process, and those that have started since
 /// unsynced ID ...         the topics
+/// CHECKSUM                of the lines above; files of release 7 have none
 /// </code>
 /// </summary>
 internal sealed record DurabilityFile(string Files, List<Uuid> Incarnations, List<Uuid> Unsynced)
@@ -21,8 +22,15 @@ internal sealed record DurabilityFile(string Files, List<Uuid> Incarnations, Lis
     public static async EngineTask<DurabilityFile?> Read(IDisk disk)
     {
         var (_, text) = await AtomicText.Read(disk, FileName);
-        return text?.Split('\n').Select(static line => line.Split(' ')).ToList()
-            is [["files", var files], ["incarnations", .. var processes], ["unsynced", .. var topics], [""]]
+        var lines = text?.Split('\n') switch
+        {
+            [_, _, _, ""] plain => plain[..3],
+            [.. var rest, var checksum, ""] when checksum == SealedText.SealOf(string.Join('\n', rest)) =>
+                rest,
+            _ => [],
+        };
+        return lines.Select(static line => line.Split(' ')).ToList()
+            is [["files", var files], ["incarnations", .. var processes], ["unsynced", .. var topics]]
             && Ids(processes) is { } incarnations && Ids(topics) is { } unsynced
                 ? new(files, incarnations, unsynced)
                 : null;
@@ -37,9 +45,14 @@ internal sealed record DurabilityFile(string Files, List<Uuid> Incarnations, Lis
 
     public async EngineTask<bool> Write(IDisk disk)
     {
-        var text = $"files {Files}\nincarnations{Words(Incarnations)}\nunsynced{Words(Unsynced)}\n";
-        return await AtomicText.Write(disk, FileName, text) == IoStatus.Ok;
+        var text = $"files {Files}\nincarnations{Words(Incarnations)}\nunsynced{Words(Unsynced)}";
+        return await AtomicText.Write(disk, FileName, $"{text}\n{SealedText.SealOf(text)}\n") == IoStatus.Ok;
     }
+
+    /// <summary>Deletes the file durably. Returns false on a disk error.</summary>
+    public static async EngineTask<bool> Delete(IDisk disk) =>
+        (await disk.Delete(FileName)).Status is IoStatus.Ok or IoStatus.NotFound
+        && (await disk.SyncDirectory("")).IsOk;
 
     private static string Words(List<Uuid> ids) => string.Concat(ids.Select(static id => $" {id}"));
 

@@ -17,13 +17,18 @@ internal static class PartitionDirectory
 
     /// <summary>
     /// Creates the directory if it is missing. A directory with another topic id is first renamed to
-    /// "-stray". Checkpoint entries for a new directory's name are removed, because the topic may have been
-    /// recreated while this node was down. A failed creation takes the log directory offline; an existing but
-    /// unusable directory affects only its partition.
+    /// "-stray", if <paramref name="mayReplace"/> allows that. Checkpoint entries for a new directory's name
+    /// are removed, because the topic may have been recreated while this node was down. A failed creation
+    /// takes the log directory offline; an existing but unusable directory affects only its partition.
     /// </summary>
     /// <returns>An error message if the directory must not be used; otherwise null.</returns>
     public static async EngineTask<string?> Ensure(
-        IShard shard, LogDirectory logDir, TopicPartition partition, Uuid topicId, Func<bool> mayCreate)
+        IShard shard,
+        LogDirectory logDir,
+        TopicPartition partition,
+        Uuid topicId,
+        Func<bool> mayCreate,
+        bool mayReplace)
     {
         var (disk, directory) = (logDir.Disk, partition.ToString());
         var (status, text) = await AtomicText.Read(disk, PathIn(directory));
@@ -40,6 +45,11 @@ internal static class PartitionDirectory
         if (isThere == false && !mayCreate())
         {
             return $"{disk.Name}/{directory} is missing, although it had records";
+        }
+        if (found is not null && !mayReplace)
+        {
+            return $"{disk.Name}/{PathIn(directory)} is damaged or of another topic; its topic_id was "
+                + $"{topicId}, and is now {found}";
         }
         if (found is not null)
         {

@@ -222,7 +222,12 @@ internal sealed class PartitionOpener(
             savedEnd = Offset.Zero;    // it belongs to a deleted topic with the same name
         }
         var mayCreate = () => MayBeginEmpty(logDir, name, image, end!);
-        if (await PartitionDirectory.Ensure(node.Shard, logDir, name, topicId, mayCreate) is { } problem)
+
+        // The kept end shows that this very replica was here, so another topic id there is damage.
+        var mayReplace = image.Replicas.Count > 1 || end!.Before < 0 || mayCreate();
+        var problem =
+            await PartitionDirectory.Ensure(node.Shard, logDir, name, topicId, mayCreate, mayReplace);
+        if (problem is not null)
         {
             return Offline(logDir, problem);
         }

@@ -120,7 +120,7 @@ internal sealed class NodeContext
         .. HangingTransactions.Of(this), .. FalseProtections.Of(this), .. RegistryTroubles(),
         .. NodeTrouble.OfSickness(Directories, Demotions()), .. State.Troubles(), .. NewProducers.Troubles(),
         .. Bounds.Refusals.Troubles(), .. FileTroubles(), .. NodeTrouble.OfRepairs(Directories, Shard.WallMs),
-        .. ShareDrops.Troubles(),
+        .. ShareDrops.Troubles(), .. NodeTrouble.OfDropped(Partitions.All),
     ];
 
     /// <summary>The node-wide values and callbacks that the partitions use.</summary>

@@ -10,8 +10,8 @@ using Testbed.Runner.Commands.Flags;
 namespace Testbed.Runner.Commands.Logs;
 
 /// <summary>
-/// Verifies every partition of a log directory, and compares the directory's offset checkpoints with the log
-/// end offsets.
+/// Verifies every partition of a log directory, and compares the directory's offset checkpoints and its
+/// journal with the logs.
 /// </summary>
 internal sealed class LogDirectoryVerifier(string directory, FindingList findings)
 {
@@ -42,6 +42,7 @@ internal sealed class LogDirectoryVerifier(string directory, FindingList finding
                 CheckOffsets(path);
             }
         }
+        JournalVerifier.Run(directory, findings);
     }
 
     /// <summary>Verifies one partition directory.</summary>

@@ -52,7 +52,7 @@ internal sealed class LogDumper(RowPrinter rows, FindingPrinter printer, bool wi
         var kind = LogFileName.Settled(path).Kind;
         try
         {
-            if (kind is LogFileKind.Segment or LogFileKind.MetadataSnapshot)
+            if (kind is LogFileKind.Segment or LogFileKind.MetadataSnapshot or LogFileKind.DroppedRecords)
             {
                 DumpBatches(path);
             }

@@ -21,6 +21,9 @@ internal enum LogFileKind
     /// <summary>A snapshot of the metadata log: OFFSET-EPOCH.checkpoint or bootstrap.checkpoint.</summary>
     MetadataSnapshot,
 
+    /// <summary>Batches that a follower has truncated: OFFSET-TIMESTAMP.dropped.</summary>
+    DroppedRecords,
+
     /// <summary>The leader-epoch-checkpoint file.</summary>
     LeaderEpochs,
 

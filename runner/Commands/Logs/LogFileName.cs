@@ -65,6 +65,7 @@ internal readonly record struct LogFileName(string Name, LogFileKind Kind, Offse
         ".txnindex" => LogFileKind.AbortedTransactions,
         ".snapshot" => LogFileKind.ProducerSnapshot,
         _ when suffix.EndsWith(".checkpoint", StringComparison.Ordinal) => LogFileKind.MetadataSnapshot,
+        _ when suffix.EndsWith(DroppedRecords.Suffix, StringComparison.Ordinal) => LogFileKind.DroppedRecords,
         _ => LogFileKind.Unknown,
     };
 

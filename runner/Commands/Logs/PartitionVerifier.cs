@@ -124,6 +124,9 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
                     folder.Shown(file.Name),
                     "belongs to no segment");
                 break;
+            case LogFileKind.DroppedRecords:
+                findings.Note(folder.Shown(file.Name), "has records that this replica has truncated");
+                break;
             case LogFileKind.Unknown
                 when file.Name.EndsWith(LogFileNames.TornSuffix, StringComparison.Ordinal):
                 findings.Note(folder.Shown(file.Name), "has batches that recovery has set aside");

@@ -27,6 +27,7 @@ internal sealed record NodeReading(NodeStatus Status)
         NodeTrouble.StoreConflict, NodeTrouble.StoreCopying, NodeTrouble.DeadLettersBlocked,
         NodeTrouble.LoginFailing, NodeTrouble.CertificateExpired, NodeTrouble.CertificateExpiring,
         NodeTrouble.DamagedFile, NodeTrouble.Repaired, NodeTrouble.RecordsDropped,
+        NodeTrouble.RecordsTruncated,
     ];
 
     /// <summary>Read on first use, because health checks do not need the free space.</summary>

@@ -13,7 +13,7 @@ namespace Testbed.Sim.Faults;
 
 /// <summary>
 /// A node is stopped, and some of its files are deleted or spoiled. This counts as damage to the disk unless
-/// the node can rebuild the files from its segments.
+/// the node can rebuild the files from its segments or from a copy.
 /// </summary>
 /// <param name="Node">The affected node.</param>
 /// <param name="Suffix">The newest files with this suffix in each directory are affected.</param>
@@ -37,8 +37,10 @@ internal sealed record SpoiledFiles(int Node, string Suffix, FileHarm Harm, long
         (".txncrc", FileHarm.Cut, FileHarm.Flip),
         (".snapshot", FileHarm.Cut, FileHarm.Flip),
         (LeaderEpochCheckpoint.FileName, FileHarm.Delete, FileHarm.Cut),
-        (OffsetCheckpoint.RecoveryPointFile, FileHarm.Delete, FileHarm.Delete),
-        (OffsetCheckpoint.CleanerFile, FileHarm.Delete, FileHarm.Delete),
+        (OffsetCheckpoint.RecoveryPointFile, FileHarm.Delete, FileHarm.Flip),
+        (OffsetCheckpoint.CleanerFile, FileHarm.Delete, FileHarm.Flip),
+        (OffsetCheckpoint.LogStartFile, FileHarm.Delete, FileHarm.Flip),
+        (OffsetCheckpoint.CopiedGapsFile, FileHarm.Delete, FileHarm.Flip),
         (GapMarker.FileName, FileHarm.Delete, FileHarm.Delete),
     ];
 

@@ -186,6 +186,7 @@ internal sealed class DueWork
                 : name.EndsWith(".cleaned", StringComparison.Ordinal)
                     || name.EndsWith(".tmp", StringComparison.Ordinal)
                     || (string.CompareOrdinal(name, oldest) < 0
+                        && !DroppedRecords.IsName(name)
                         && !name.EndsWith(LogFileNames.TornSuffix, StringComparison.Ordinal)))
             {
                 yield return new("delete the file and inode", (name, file.Id), isDelayed ? delayMs : 0);

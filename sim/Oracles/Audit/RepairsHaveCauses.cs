@@ -46,7 +46,8 @@ internal sealed class RepairsHaveCauses(World world)
         var needsFault = name switch
         {
             "checkpoint-refused" or "clean-stop-not-believed" or "cleaning-meets-damage"
-                or "older-copy-opened" or "first-segment-lost" or "quorum-log-replaced" => true,
+                or "older-copy-opened" or "first-segment-lost" or "quorum-log-replaced"
+                or "checkpoint-restored" or "journal-damaged" => true,
             "cleaning-fails-on-disk" or "replica-move-failed" or "indexes-left-out" =>
                 !world.Node(node).Disks.Any(static disk => disk.Volume.WasCrowded),
             "epochs-read-from-log" => !_deleting.Contains(node),

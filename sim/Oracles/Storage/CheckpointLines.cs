@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Linq;
 using System.Text;
 using Testbed.Foundation;
+using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
@@ -14,6 +15,7 @@ namespace Testbed.Sim.Oracles;
 internal static class CheckpointLines
 {
     private const int HeaderLines = 2;
+    private const char ChecksumSign = '#';
 
     /// <summary>
     /// Returns the partition's offset from the file content that would survive a power cut, or 0 if there is
@@ -32,14 +34,18 @@ internal static class CheckpointLines
     }
 
     /// <summary>
-    /// Returns all entries. Partitions are named like their directories, for example topic-7.
+    /// Returns all entries, or none of a file that a fault has damaged. Partitions are named like their
+    /// directories, for example topic-7.
     /// </summary>
     public static IEnumerable<(string Name, Offset Offset)> Read(byte[] content)
     {
-        var lines = Encoding.UTF8.GetString(content).Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        for (var index = HeaderLines; index < lines.Length; index++)
+        var text = Encoding.UTF8.GetString(content);
+        var lines = OffsetCheckpoint.TryParse(text) is null
+            ? []
+            : text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        foreach (var line in lines.Skip(HeaderLines).Where(static line => line[0] != ChecksumSign))
         {
-            var columns = lines[index].Split(' ');
+            var columns = line.Split(' ');
             var offset = long.Parse(columns[2], CultureInfo.InvariantCulture);
             yield return ($"{columns[0]}-{columns[1]}", new Offset(offset));
         }

@@ -33,8 +33,15 @@ internal sealed class DeletedIsKept
     }
 
     /// <summary>Returns the log start offset that a power cut would leave.</summary>
-    public static Offset DurableStart(StoredLogLocation location, TopicPartition partition) =>
-        Offset.Max(CheckpointLines.Durable(location.Disk, FileName, partition), OldestSegment(location));
+    public static Offset DurableStart(StoredLogLocation location, TopicPartition partition)
+    {
+        var saved = CheckpointLines.Durable(location.Disk, FileName, partition);
+        if (location.Disk.IsTampered)
+        {
+            saved = Offset.Max(saved, CheckpointLines.Durable(location.Disk, $"{FileName}.copy", partition));
+        }
+        return Offset.Max(saved, OldestSegment(location));
+    }
 
     private static Offset OldestSegment(StoredLogLocation location) => location.Directory.Durable.Keys
         .Select(static name => SegmentNames.Read(name, SegmentNames.Suffix))

@@ -77,7 +77,7 @@ public sealed class LogEndingTests
             .Where(static path => path.StartsWith("t-0/") && path.EndsWith(".log"))
             .Max(static path => long.Parse(path[4..^4]));
         Assert.Equal(6, active);
-        Assert.Equal($"0\n1\nt 0 {active}\n", Text(bench, "cleaner-offset-checkpoint"));
+        Assert.StartsWith($"0\n2\nt 0 {active}\n#", Text(bench, "cleaner-offset-checkpoint"));
     }
 
     /// <summary>Where the directory has another name already, no segment can be begun.</summary>

@@ -25,8 +25,8 @@ public sealed class LogKeepingTests
         bench.Restart();
 
         Assert.DoesNotContain(Marker, Device(bench).FilePaths());
-        Assert.Equal("0\n2\nt 0 1\nt 1 0\n", Text(bench, "recovery-point-offset-checkpoint"));
-        Assert.Equal("0\n2\nt 0 1\nt 1 0\n", Text(bench, "replication-offset-checkpoint"));
+        Assert.StartsWith("0\n3\nt 0 1\nt 1 0\n#", Text(bench, "recovery-point-offset-checkpoint"));
+        Assert.StartsWith("0\n3\nt 0 1\nt 1 0\n#", Text(bench, "replication-offset-checkpoint"));
         Assert.Equal(["a"], bench.Fetched(bench.Connect(), "t"));
         Assert.Equal(0, Examinations(bench));
     }

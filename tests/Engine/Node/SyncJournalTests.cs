@@ -115,6 +115,37 @@ public sealed class SyncJournalTests
         Assert.Contains("sync-journal cannot be read", bench.Outcome?.Problem, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Damage_to_one_entry_is_noticed_and_spares_the_entries_after_it()
+    {
+        var journal = DiskOf(Written(seed: 1, "a", "b")).Contents(SyncJournal.FileName)!;
+        var whole = JournalContents.Of(journal);
+
+        journal[JournalContents.HeaderBytes + 40] ^= 1;
+        var damaged = JournalContents.Of(journal);
+
+        Assert.False(whole.LacksSynced);
+        Assert.True(damaged.LacksSynced);
+        Assert.Equal(
+            whole.Entries.Skip(1).Select(static it => (it.Path, it.Previous)),
+            damaged.Entries.Select(static it => (it.Path, it.Previous)));
+    }
+
+    [Fact]
+    public void A_power_cut_alone_never_looks_like_a_damaged_journal()
+    {
+        for (var seed = 1UL; seed <= 20; seed++)
+        {
+            var bench = Written(seed, "a");
+            bench.Connect().Send(ProduceRequestForAll(bench, new string('b', 2_000)), 9, 0);
+            bench.RunForMs((long)seed % 5);
+
+            bench.Crash(CrashKind.PowerCut);
+
+            Assert.DoesNotContain("journal-damaged", bench.World.Trace.Marks.Keys);
+        }
+    }
+
     private static SimDisk DiskOf(NodeBench bench) => bench.Machine.Disks[0];
 
     /// <summary>The record "first" of partition 0 is durable in its segment, "a" in the journal.</summary>
@@ -134,8 +165,15 @@ public sealed class SyncJournalTests
         return bench;
     }
 
-    /// <summary>Partition 0 is written last, so that it shares its sync with others.</summary>
     private static void ProduceToAll(NodeBench bench, string value)
+    {
+        var response = bench.Ask<ProduceResponse>(bench.Connect(), ProduceRequestForAll(bench, value), 9);
+        var results = response.Responses[0].PartitionResponses;
+        Assert.All(results, static it => Assert.Equal(ErrorCode.None, it.ErrorCode));
+    }
+
+    /// <summary>Partition 0 is written last, so that it shares its sync with others.</summary>
+    private static ProduceRequest ProduceRequestForAll(NodeBench bench, string value)
     {
         var request = bench.Produce("t", value, partition: PartitionCount - 1);
         var parts = request.TopicData[0].PartitionData;
@@ -143,8 +181,6 @@ public sealed class SyncJournalTests
         {
             parts.Add(bench.Produce("t", value, partition: index).TopicData[0].PartitionData[0]);
         }
-        var response = bench.Ask<ProduceResponse>(bench.Connect(), request, 9);
-        var results = response.Responses[0].PartitionResponses;
-        Assert.All(results, static it => Assert.Equal(ErrorCode.None, it.ErrorCode));
+        return request;
     }
 }

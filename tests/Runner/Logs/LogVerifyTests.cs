@@ -3,10 +3,12 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using System.Threading.Tasks;
 using Testbed.Compression;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Operations;
 using Testbed.Tests.Shared;
 using Testbed.Wire.Records;
@@ -52,6 +54,45 @@ public sealed class LogVerifyTests(GoldenDirectories golden) : IClassFixture<Gol
         var run = await Invocation.Run("log", "verify", partition);
 
         Assert.StartsWith("ok: 1 partition, 1 segment, 1 batch", run.Lines[^1]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Records_that_only_the_journal_has_are_a_problem(bool isInSegment)
+    {
+        using var folder = new TemporaryFolder();
+        var segment = $"t-0/{0:D20}.log";
+        var (first, second) = (Batch(baseOffset: 0), Batch(baseOffset: 1));
+        var entry = new byte[SyncJournalEntry.SizeOf(segment, second.Length)];
+        SyncJournalEntry.Format(entry, segment, new(first.Length, first.Length, Crc: 0), [second]);
+        SyncJournalEntry.Seal(entry, generation: 1);
+        Directory.CreateDirectory(Path.Combine(folder.Path, "t-0"));
+        await File.WriteAllBytesAsync(Path.Combine(folder.Path, SyncJournal.FileName), entry);
+        await File.WriteAllBytesAsync(
+            Path.Combine(folder.Path, segment), isInSegment ? [.. first, .. second] : first);
+
+        var run = await Invocation.Run("log", "verify", folder.Path);
+
+        Assert.Equal(isInSegment ? ExitCode.Ok : ExitCode.Failed, run.ExitCode);
+        Assert.Equal(!isInSegment, run.Lines.Any(line => line.Contains($"has records that {segment} lacks")));
+    }
+
+    [Fact]
+    public async Task Dropped_records_are_a_note_and_can_be_printed()
+    {
+        using var folder = new TemporaryFolder();
+        var partition = Directory.CreateDirectory(Path.Combine(folder.Path, "t-0")).FullName;
+        var dropped = Path.Combine(partition, $"{7:D20}-1{DroppedRecords.Suffix}");
+        await File.WriteAllBytesAsync(Path.Combine(partition, $"{0:D20}.log"), Batch(baseOffset: 0));
+        await File.WriteAllBytesAsync(dropped, Batch(baseOffset: 7));
+
+        var verify = await Invocation.Run("log", "verify", partition);
+        var dump = await Invocation.Run("log", "dump", "--records", dropped);
+
+        Assert.Equal((ExitCode.Ok, ExitCode.Ok), (verify.ExitCode, dump.ExitCode));
+        Assert.Contains(verify.Lines, static line => line.Contains("that this replica has truncated"));
+        Assert.Single(dump.Lines, static line => line.Contains("value-7"));
     }
 
     /// <summary>The damage is that of the case's own list, and what followed from it.</summary>
@@ -127,4 +168,14 @@ public sealed class LogVerifyTests(GoldenDirectories golden) : IClassFixture<Gol
             .Select(static path => path + Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)))
                 + File.GetLastWriteTimeUtc(path).Ticks)
             .ToList();
+
+    private static byte[] Batch(long baseOffset)
+    {
+        var builder = new RecordBatchBuilder(new BufferPool(retainedBytesMax: 0, poison: false));
+        builder.Begin(RecordBatchOptions.Default with { PartitionLeaderEpoch = 0 });
+        builder.Append(1, OptionalBytes.Null, Encoding.UTF8.GetBytes($"value-{baseOffset}"));
+        var batch = builder.Build().Memory.ToArray();
+        StoredBatch.AssignOffset(batch, new Offset(baseOffset), new LeaderEpoch(0));
+        return batch;
+    }
 }

@@ -67,6 +67,9 @@ internal sealed class ClusterBench
     /// <summary>Gives a node with remote.log.storage.url its store, from its next start on.</summary>
     public Func<NodeId, SimStore?> StoreOf { get => field ??= _ => World.Store; set; }
 
+    /// <summary>Set it to collect the reasons of nodes that do not start, instead of failing.</summary>
+    public List<string>? Refusals { get; set; }
+
     public ClusterClient Cluster { get; private set; } = null!;
 
     public Admin Admin { get; private set; } = null!;
@@ -280,6 +283,11 @@ internal sealed class ClusterBench
         var node = new Testbed.Node.Node(shard, reading.Settings) { Store = store?.Connect((SimShard)shard) };
         Assert.Null(node.Listen());
         var outcome = await node.Boot();
+        if (outcome.Problem is { } problem && Refusals is not null)
+        {
+            Refusals.Add(problem);
+            return;
+        }
         Assert.Null(outcome.Problem);
         _nodes[id] = node;
     }

@@ -19,10 +19,12 @@ internal sealed class QuorumLog
     private static readonly LeaderEpoch NewestEpoch = new(int.MaxValue - 1);
 
     private readonly PartitionLog _log;
+    private readonly IKeptNumber _syncedEnd;    // tells the next start a damaged tail from a torn write
     private readonly int _readBytes;
     private bool _hasLostLog;
 
-    private QuorumLog(PartitionLog log, int readBytes) => (_log, _readBytes) = (log, readBytes);
+    private QuorumLog(PartitionLog log, IKeptNumber syncedEnd, int readBytes) =>
+        (_log, _syncedEnd, _readBytes) = (log, syncedEnd, readBytes);
 
     /// <summary>Why the log cannot be used; null when it can.</summary>
     public string? Problem => _log.OfflineReason;
@@ -51,7 +53,13 @@ internal sealed class QuorumLog
     /// </summary>
     public static async EngineTask<QuorumLog> Open(IShard shard, LogDirectory logDir, Offset start)
     {
-        var opening = new LogOpening { NewestEpoch = NewestEpoch, StartOffset = start };
+        var syncedEnd = logDir.Disk.Keep(Directory);
+        var opening = new LogOpening
+        {
+            NewestEpoch = NewestEpoch,
+            StartOffset = start,
+            SyncedEnd = new Offset(syncedEnd.SyncedBefore),
+        };
         var name = new TopicPartition(Topic, 0);
 
         // Segments are small, because a start scans all of them and a snapshot frees only whole segments.
@@ -61,7 +69,14 @@ internal sealed class QuorumLog
             SyncsAlone = true,
         };
         var log = await LogOpener.Open(shard, logDir, Directory, name, settings, opening);
-        return new QuorumLog(log, shard.Knobs.MetadataReadBytes);
+        var opened = new QuorumLog(log, syncedEnd, shard.Knobs.MetadataReadBytes);
+        if (!log.IsOffline && log.EndOffset < opening.SyncedEnd)
+        {
+            // The files were set aside or replaced, and new records will reuse those offsets.
+            opened.KeepSyncedEnd(log.SyncedEnd);
+            opened.Check(await logDir.Syncs.NextRound());
+        }
+        return opened;
     }
 
     public void Listen(ILogListener listener) => _log.Listen(listener);
@@ -118,12 +133,17 @@ internal sealed class QuorumLog
 
     public void Append(LogBatch batch)
     {
+        KeepSyncedEnd(_log.SyncedEnd);
         var appended = _log.Append(batch.Bytes, owner: null, batch.Epoch);
         Invariant.Assert(appended.BaseOffset == batch.Start);
         Invariant.Assert(appended.EndOffset == batch.End);
     }
 
-    public EngineTask<IoStatus> Truncate(Offset end) => _log.TruncateTo(end);
+    public EngineTask<IoStatus> Truncate(Offset end)
+    {
+        KeepSyncedEnd(Offset.Zero);    // a truncation syncs this before it removes anything
+        return _log.TruncateTo(end);
+    }
 
     /// <summary>
     /// Takes the log directory offline if a truncation has met damage. A batch header with a wrong offset
@@ -138,7 +158,11 @@ internal sealed class QuorumLog
     }
 
     /// <summary>Deletes all records. The log continues at <paramref name="start"/>.</summary>
-    public EngineTask<IoStatus> Empty(Offset start) => _log.TruncateFully(start, new ProducerStates());
+    public EngineTask<IoStatus> Empty(Offset start)
+    {
+        KeepSyncedEnd(Offset.Zero);
+        return _log.TruncateFully(start, new ProducerStates());
+    }
 
     /// <summary>Advances the log start offset without deleting segments.</summary>
     public void Forget(Offset start) => _log.AdvanceStart(start);
@@ -173,5 +197,11 @@ internal sealed class QuorumLog
     public EngineTask Close() => _log.Close();
 
     /// <summary>Flushes the log and its indexes before a shutdown.</summary>
-    public EngineTask<bool> Flush() => _log.Flush();
+    public EngineTask<bool> Flush()
+    {
+        KeepSyncedEnd(_log.SyncedEnd);
+        return _log.Flush();
+    }
+
+    private void KeepSyncedEnd(Offset end) => _syncedEnd.Set(end.Value, end.Value);
 }

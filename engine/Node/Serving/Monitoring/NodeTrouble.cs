@@ -37,6 +37,7 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
     public const string ReplicasDiffer = "replicas-differ";
     public const string DamagedFile = "damaged-file";
     public const string Repaired = "repaired";
+    public const string RecordsTruncated = "records-truncated";
     public const string DiskSlow = "disk-slow";
     public const string BrokerDemoted = "broker-demoted";
     public const string WithoutEffect = "without-effect";
@@ -51,8 +52,8 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
     /// Whether a health check is told of it. A certificate that is still valid must not fail a script, and
     /// neither must a repair or a drop, which only a check that asks for them takes as warnings.
     /// </summary>
-    public bool IsTold(bool wantsRepairs) =>
-        Kind != CertificateExpiring && (Kind is not (Repaired or RecordsDropped) || wantsRepairs);
+    public bool IsTold(bool wantsRepairs) => Kind != CertificateExpiring
+        && (Kind is not (Repaired or RecordsDropped or RecordsTruncated) || wantsRepairs);
 
     /// <summary>Measures the disks, so that an idle node also notices a full one.</summary>
     public static IEnumerable<NodeTrouble> OfDisks(IEnumerable<LogDirectory> directories) =>
@@ -98,6 +99,18 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
             }
         }
     }
+
+    /// <summary>Returns one trouble for each file of <see cref="DroppedRecords"/>.</summary>
+    public static IEnumerable<NodeTrouble> OfDropped(IEnumerable<Partition> partitions) =>
+        from partition in partitions
+        from file in partition.Log.Dropped.Files
+        select new NodeTrouble(
+            RecordsTruncated,
+            $"{partition.Name}",
+            $"the replica {partition.Name} has truncated records that may have been acknowledged, and keeps "
+                + $"them in {file}",
+            "Print them on that broker, and send again what is missing: testbed log dump --records "
+                + $"{partition.Log.Disk.Name}/{partition.Log.Directory}/{file}");
 
     /// <summary>Returns the followers that cannot catch up before their disks have room.</summary>
     public static IEnumerable<NodeTrouble> OfFullFollowers(IEnumerable<Partition> partitions) => partitions
