@@ -4,8 +4,8 @@
     timed.py FILE COMMAND...    runs the command, writes its times into FILE, and ends with its exit code
     timed.py --print FOLDER     prints the times of the folder's files *.time
 
-A process's time includes that of the children for which it has waited. The shared compiler is no such child, so each
-step also tells how idle the whole machine was. The time of a test project is that of its test host, read each second.
+A process's time includes that of the children for which it has waited. The shared compiler is no such child, so the
+step `build` gets its time too. The time of a test project is that of its test host, read each second.
 """
 import json
 import os
@@ -44,16 +44,30 @@ def read(path: str) -> bytes:
         return b""
 
 
+def process_fields() -> dict[int, list[bytes]]:
+    """Returns the fields of /proc/PID/stat that follow the name of each process."""
+    return {int(name): read(f"/proc/{name}/stat").rpartition(b")")[2].split()
+            for name in os.listdir("/proc") if name.isdigit()}
+
+
+def processor_seconds(fields: list[bytes]) -> float:
+    return sum(map(int, fields[11:15])) / TICKS_PER_SECOND
+
+
+def compiler_seconds() -> float:
+    return sum(processor_seconds(fields) for pid, fields in process_fields().items()
+               if b"VBCSCompiler" in read(f"/proc/{pid}/cmdline"))
+
+
 def test_hosts(root: int) -> Iterator[tuple[str, float]]:
     """Yields the project and the processor seconds of each test host below the process."""
-    fields = {int(name): read(f"/proc/{name}/stat").rpartition(b")")[2].split()
-              for name in os.listdir("/proc") if name.isdigit()}
+    fields = process_fields()
     waiting = [root]
     while waiting:
         parent = waiting.pop()
         for child in [pid for pid, own in fields.items() if own and int(own[1]) == parent]:
             if host := TEST_HOST.search(read(f"/proc/{child}/cmdline")):
-                yield host[1].decode(), sum(map(int, fields[child][11:15])) / TICKS_PER_SECOND
+                yield host[1].decode(), processor_seconds(fields[child])
             else:
                 waiting.append(child)
 
@@ -81,6 +95,7 @@ def run(file: Path, command: list[str]) -> int:
 
     step = Span(time.time())
     idle_before, all_before = machine_ticks()
+    compiler_before = compiler_seconds()
     started.append(subprocess.Popen(command))
     projects = watch(started[0])
     idle_after, all_after = machine_ticks()
@@ -88,6 +103,8 @@ def run(file: Path, command: list[str]) -> int:
     step.wall = time.time() - step.start
     waited_for = os.times().children_user + os.times().children_system
     step.processor = max(waited_for, sum(span.processor for span in projects.values()))
+    if file.stem == "build":
+        step.processor += max(0, compiler_seconds() - compiler_before)
     idle = (idle_after - idle_before) / max(1, all_after - all_before)
     parts = {name: asdict(span) for name, span in projects.items() if name != file.stem}
     file.write_text(json.dumps(asdict(step) | {"name": file.stem, "idle": idle, "projects": parts}))

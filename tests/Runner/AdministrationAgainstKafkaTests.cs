@@ -102,7 +102,7 @@ public sealed partial class AdministrationAgainstKafkaTests(KafkaBroker kafka) :
         }
     }
 
-    [FactWith(Need.Kafka)]
+    [FactWith(Need.Long | Need.Kafka)]
     public async Task The_quorum_is_described_as_by_Kafkas_tool()
     {
         // The metadata log grows all the time.

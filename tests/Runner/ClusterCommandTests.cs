@@ -55,7 +55,7 @@ public sealed class ClusterCommandTests(ITestOutputHelper output)
         Assert.Contains(expected, run.Error);
     }
 
-    [FactWith(Need.Interrupt)]
+    [FactWith(Need.Long | Need.Interrupt)]
     public async Task Whenever_the_controller_is_killed_another_decides_and_all_know_the_same()
     {
         using var folder = new TemporaryFolder();

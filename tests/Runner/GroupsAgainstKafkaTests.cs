@@ -10,7 +10,7 @@ namespace Testbed.Tests.Runner;
 /// <summary>Groups of an Apache Kafka cluster, beside Kafka's own tool.</summary>
 public sealed class GroupsAgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBroker>
 {
-    [FactWith(Need.Kafka)]
+    [FactWith(Need.Long | Need.Kafka)]
     public async Task Groups_are_told_in_the_lines_of_Kafkas_tool()
     {
         await Run("topics --create --topic a --partitions 3");

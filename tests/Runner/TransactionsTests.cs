@@ -33,7 +33,7 @@ public sealed class TransactionsTests
         }
     }
 
-    [FactWith(Need.Kafka)]
+    [FactWith(Need.Long | Need.Kafka)]
     public async Task An_operator_unblocks_a_partition_of_Kafka_and_sees_the_tables_of_Kafkas_tool()
     {
         var kafka = new KafkaBroker { Settings = [TransactionWriter.NoVerification] };

@@ -1,5 +1,8 @@
 using System;
+using System.Collections.Generic;
+using System.Reflection;
 using Xunit;
+using Xunit.Sdk;
 
 namespace Testbed.Tests.Shared;
 
@@ -24,4 +27,16 @@ internal sealed class LongTheoryAttribute : TheoryAttribute
 internal sealed class LongFactAttribute : FactAttribute
 {
     public LongFactAttribute() => Skip = new LongTheoryAttribute().Skip;
+}
+
+/// <summary>A row of a theory that runs only with the long tests, while its other rows always run.</summary>
+[AttributeUsage(AttributeTargets.Method, AllowMultiple = true)]
+internal sealed class LongDataAttribute : DataAttribute
+{
+    private readonly object?[] _values;
+
+    public LongDataAttribute(params object?[] values) =>
+        (_values, Skip) = (values, new LongTheoryAttribute().Skip);
+
+    public override IEnumerable<object?[]> GetData(MethodInfo testMethod) => [_values];
 }

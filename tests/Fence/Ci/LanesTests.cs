@@ -12,11 +12,8 @@ namespace Testbed.Tests.Fence;
 [Trait("Set", "Slow")]
 public sealed class LanesTests : IDisposable
 {
-    private const int TutorialCount = 1;
-
     /// <summary>The stand-in passes one test of a project. Each quick project runs twice.</summary>
-    private static readonly int TestCount =
-        CountProjects("Slow") + (2 * CountProjects("Quick")) + TutorialCount;
+    private static readonly int TestCount = CountProjects("Slow") + (2 * CountProjects("Quick"));
 
     private readonly TemporaryFolder _folder = new();
 
@@ -35,7 +32,8 @@ public sealed class LanesTests : IDisposable
         Assert.DoesNotContain(" nice=0 ", CallOf("Set!=Slow"));
         var afterInstall = Calls.SkipWhile(static call => call != "install");
         Assert.Contains(CallOf("Set!=Slow"), afterInstall);
-        Assert.Equal(CallOf("tutorial"), Calls[^1]);
+        Assert.Contains("--no-build", CallOf("pack"));
+        Assert.Matches(@"\nInterop +\d+ s +\d+ s +\d+%\n", output);
     }
 
     [Theory]

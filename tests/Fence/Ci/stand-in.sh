@@ -5,7 +5,7 @@ set -euo pipefail
 root=$(cd "$(dirname "$0")/../../.." && pwd)
 cd "$1"
 mkdir .ci tests bin
-cp "$root"/.ci/{run,timed.py,slowest.py,verdict.sh} .ci
+cp "$root"/.ci/{run,budgets.py,timed.py,slowest.py,verdict.sh} .ci
 cp "$root"/tests/*.slnf tests
 printf '#!/bin/sh\nexec "%s"\n' "$root/.ci/affected.py" >.ci/affected.py
 
@@ -30,7 +30,6 @@ name=$1 projects=''
 if [[ $1 == test ]]; then
     name=${4#tests/} projects=${4#tests/}
     [[ $name != Quick.slnf ]] || name=$6 projects='Engine Sim'
-    [[ $* != *A_reader_finds* ]] || name=tutorial
 fi
 ignored=$(awk '/^SigIgn/ { print $2 }' /proc/$$/status)
 facts="nice=$(($(nice) - FIRST_NICE)) ignoresInterrupt=$((0x$ignored >> 1 & 1)) program=${TESTED_PROGRAM##*/}"

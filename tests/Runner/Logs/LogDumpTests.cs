@@ -153,7 +153,7 @@ public sealed class LogDumpTests(GoldenDirectories golden) : IClassFixture<Golde
     /// <summary>
     /// Our snapshot adds state that Kafka does not save after Kafka's entries. Kafka's tool accepts the file.
     /// </summary>
-    [FactWith(Need.Kafka)]
+    [FactWith(Need.Long | Need.Kafka)]
     public async Task Kafkas_dump_tool_reads_our_snapshot_with_its_section_behind()
     {
         var states = new ProducerStates();

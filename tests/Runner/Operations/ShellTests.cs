@@ -129,7 +129,7 @@ public sealed class ShellTests(OwnBroker broker) : IClassFixture<OwnBroker>
             KAFKA_OPTS=-Djava.security.auth.login.config=jaas list
             """));
 
-    [Fact]
+    [LongFact]
     public async Task A_run_of_many_seeds_restarts_itself_with_its_flags_and_leaves_no_file() =>
         Assert.Equal("DOTNET_TieredCompilation=0\nsame\nmany", await Bash("""
             export TMPDIR=$PWD; unset ${!DOTNET_GC*} DOTNET_gcConcurrent DOTNET_TieredCompilation

@@ -20,21 +20,18 @@ namespace Testbed.Tests.Runner.Sim;
 /// </summary>
 public sealed class DeterminismTests
 {
-    private const int SeedsAtHome = 6;
-    private const int SeedsInCi = 50;
-
     /// <summary>
     /// Simulated seconds in which clients work; sweeps by hand take the lengths that seeds draw.
     /// </summary>
     private const int Seconds = 3;
 
     /// <summary>How often one plan runs while the process is busy with other tests.</summary>
-    private const int RunsAmongOthers = 20;
+    private static readonly int RunsAmongOthers = LongTheoryAttribute.IsWanted ? 20 : 3;
 
     [Fact]
     public async Task Runs_are_the_same_in_every_process()
     {
-        var seeds = Environment.GetEnvironmentVariable("CI") == "true" ? SeedsInCi : SeedsAtHome;
+        var seeds = LongTheoryAttribute.IsWanted ? 50 : 4;
         var one = Hashes(seeds, processors: "1", tiered: "0");
         var other = Hashes(seeds, processors: "8", tiered: "1");
         await Task.WhenAll(one, other);

@@ -1,5 +1,6 @@
 using Testbed.Runner.Commands.Sim;
 using Testbed.Sim.Plans;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Runner.Sim;
@@ -24,7 +25,7 @@ public sealed class ProcessComparisonTests
         Assert.NotEqual(found.One, found.Other);
     }
 
-    [Fact]
+    [LongFact]
     public void Two_processes_of_the_program_itself_agree() =>
         Assert.Null(new ProcessComparison(WorkerProgram.Unlike()).Find(FailingPlan.Sound(1), Start));
 

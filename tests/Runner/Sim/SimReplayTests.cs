@@ -123,7 +123,7 @@ public sealed class SimReplayTests : IDisposable
         Assert.Equal((ExitCode.Failed, 5), (replay.ExitCode, replay.Lines.Length));
     }
 
-    [Fact]
+    [LongFact]
     public async Task Where_the_program_has_changed_since_the_failure_was_saved_it_says_so()
     {
         var run = new PlanRun(FailingPlan.Of(1));

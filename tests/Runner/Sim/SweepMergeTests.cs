@@ -14,7 +14,7 @@ public sealed class SweepMergeTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 
-    [Fact]
+    [LongFact]
     public async Task Sweeps_add_up()
     {
         const string Flags = "--seconds 1 --features none --jobs 1 --json";
@@ -72,7 +72,7 @@ public sealed class SweepMergeTests : IDisposable
         Assert.Equal(line is not null, run.Lines[^1].Contains(" neglected=1 "));
     }
 
-    [Fact]
+    [LongFact]
     public async Task The_summary_tells_what_was_judged_and_what_was_excused()
     {
         var run = await Invocation.Run(

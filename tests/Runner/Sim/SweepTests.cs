@@ -31,7 +31,7 @@ public sealed class SweepTests : IDisposable
         Assert.False(Directory.Exists("failures"));
     }
 
-    [Theory]
+    [LongTheory]
     [InlineData("sweep --seeds 1..2", "any of the first 2 plans")]
     [InlineData("plan --seed 1", "this plan")]
     public async Task A_feature_that_fits_no_plan_gets_a_warning(string command, string plans)
@@ -61,7 +61,7 @@ public sealed class SweepTests : IDisposable
         Assert.Equal(PlanText.Write(FailingPlan.Of(2)), PlanText.Write(saved with { Outcome = null }));
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_folder_of_plans_is_run_and_a_failure_names_its_file()
     {
         string[] sweep = ["sim", "sweep", "--plans", _folder.Path];
@@ -94,7 +94,7 @@ public sealed class SweepTests : IDisposable
         Assert.StartsWith("seed 2 broke ", run.Lines[0]);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_process_that_dies_is_a_failure_of_its_seed_alone()
     {
         var run = await Run(Settings() with { Programs = [StrangeWorker.With("death")] }, isJson: true);
@@ -105,7 +105,7 @@ public sealed class SweepTests : IDisposable
         Assert.Equal(4, JsonElement.Parse(run.Lines[1]).GetProperty("seeds").GetInt32());
     }
 
-    [Theory]
+    [LongTheory]
     [InlineData("waiting")]
     [InlineData("spinning")]
     public async Task A_process_that_hangs_is_given_up(string wrong)
@@ -124,7 +124,7 @@ public sealed class SweepTests : IDisposable
         Assert.Contains(run.Lines, line => line.StartsWith("sweep ok seeds=1 ", StringComparison.Ordinal));
     }
 
-    [Fact]
+    [LongFact]
     public async Task Run_twice_a_plan_that_depends_on_its_process_is_found_and_located()
     {
         var program = StrangeWorker.With("hash-codes");
@@ -149,7 +149,7 @@ public sealed class SweepTests : IDisposable
         Assert.Contains(" FAILED seeds=4 failed=0 missed=1 ", run.Lines[^1]);
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_sweep_that_is_stopped_sums_up_what_was_done()
     {
         using var stop = new CancellationTokenSource();
