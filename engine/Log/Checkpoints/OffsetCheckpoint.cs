@@ -45,7 +45,7 @@ internal static class OffsetCheckpoint
     public static SortedDictionary<TopicPartition, Offset>? TryParse(string text) => TryRead(text)?.Offsets;
 
     /// <inheritdoc cref="TryParse"/>
-    public static StoredOffsets? TryRead(string text)
+    public static CheckpointContent? TryRead(string text)
     {
         var invariant = CultureInfo.InvariantCulture;
         if (text.Split('\n', StringSplitOptions.RemoveEmptyEntries) is not [Version, var size, .. var lines]
@@ -94,4 +94,5 @@ internal static class OffsetCheckpoint
 /// <summary>The content of an offset checkpoint file.</summary>
 /// <param name="Offsets">The entries.</param>
 /// <param name="WriteNumber">Rises with each write. Null if the file has no checksum.</param>
-internal sealed record StoredOffsets(SortedDictionary<TopicPartition, Offset> Offsets, long? WriteNumber);
+internal sealed record CheckpointContent(
+    SortedDictionary<TopicPartition, Offset> Offsets, long? WriteNumber);

@@ -164,7 +164,7 @@ internal sealed class OffsetCheckpointFile
     /// Also syncs the directory, because a killed process may have left a file that a power failure could
     /// still revert.
     /// </summary>
-    private async EngineTask<(IoStatus Status, StoredOffsets? Stored)> Read(string name)
+    private async EngineTask<(IoStatus Status, CheckpointContent? Stored)> Read(string name)
     {
         var (status, text) = await AtomicText.Read(Disk, name);
         if (status == IoStatus.Ok)
@@ -184,7 +184,7 @@ internal sealed class OffsetCheckpointFile
             : IoStatus.Ok;
 
     /// <summary>A crash between the two writes leaves the copy one write ahead. That is no damage.</summary>
-    private async EngineTask<IoStatus> Restore(StoredOffsets copy, IoStatus status, long ownNumber)
+    private async EngineTask<IoStatus> Restore(CheckpointContent copy, IoStatus status, long ownNumber)
     {
         Load(copy);
         if (status is not (IoStatus.Ok or IoStatus.NotFound) || _writeNumber > ownNumber + 1)
@@ -197,7 +197,7 @@ internal sealed class OffsetCheckpointFile
         return await AtomicText.Write(Disk, _name, text) == IoStatus.Ok ? IoStatus.Ok : IoStatus.Failed;
     }
 
-    private void Load(StoredOffsets stored)
+    private void Load(CheckpointContent stored)
     {
         _writeNumber = stored.WriteNumber ?? 0;
         foreach (var (partition, offset) in stored.Offsets)

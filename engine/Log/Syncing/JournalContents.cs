@@ -11,13 +11,14 @@ namespace Testbed.Log;
 /// bit in an earlier entry looks the same, and that entry's records were acknowledged.
 /// </para>
 /// <para>
-/// The first entry is therefore a <i>header</i>, which says how far the journal is synced. It is written
-/// again after each sync, and becomes durable with the next one. An invalid entry below that position is
-/// damage. The header lies within one sector, so a power cut leaves an old header or a new one.
+/// The journal therefore begins with a <i>header</i> of two entries, each of which names the generation. The
+/// second also says how far the journal is synced. It is written again after each sync, and becomes durable
+/// with the next one. An invalid entry below that position is damage. A crash can tear only one of the two,
+/// and the other one then leads to the records.
 /// </para>
 /// <para>
-/// The header is an entry without batches, for a file that no directory has. Release 7 skips such an entry,
-/// and its own journals have none.
+/// The header's entries have no batches, and are for a file that no directory has. Release 7 skips such
+/// entries, and its own journals have none.
 /// </para>
 /// </remarks>
 /// <param name="Entries">The valid entries of the present generation, without the header.</param>
@@ -27,29 +28,37 @@ internal sealed record JournalContents(List<SyncJournalEntry> Entries, bool HasH
 {
     private const string HeaderPath = ".synced";
 
-    public static int HeaderBytes => SyncJournalEntry.SizeOf(HeaderPath, 0);
+    /// <summary>The position of the entry that says how far the journal is synced.</summary>
+    public static int NotePosition => SyncJournalEntry.SizeOf(HeaderPath, 0);
 
-    public static byte[] Header(ulong generation, int syncedBytes)
+    public static int HeaderBytes => 2 * NotePosition;
+
+    public static byte[] Header(ulong generation) => [.. Note(generation, 0), .. Note(generation, 0)];
+
+    public static byte[] Note(ulong generation, int syncedBytes)
     {
-        var header = new byte[HeaderBytes];
-        SyncJournalEntry.Format(header, HeaderPath, new(syncedBytes, SizeBytes: 0, Crc: 0), []);
-        SyncJournalEntry.Seal(header, generation);
-        return header;
+        var note = new byte[NotePosition];
+        SyncJournalEntry.Format(note, HeaderPath, new(syncedBytes, SizeBytes: 0, Crc: 0), []);
+        SyncJournalEntry.Seal(note, generation);
+        return note;
     }
 
     public static JournalContents Of(ReadOnlyMemory<byte> journal)
     {
-        var rest = journal;
-        if (SyncJournalEntry.Take(ref rest, generation: null) is not { } first)
+        var (rest, second) = (journal, journal[int.Min(NotePosition, journal.Length)..]);
+        var first = SyncJournalEntry.Take(ref rest, generation: null);
+        var note = SyncJournalEntry.Take(ref second, first?.Generation);
+        if ((first ?? note) is not { Generation: var generation, Path: var path })
         {
             return new([], HasHeader: false, LacksSynced: false);
         }
-        var hasHeader = first.Path == HeaderPath;
-        var (syncedBytes, lacksSynced) = (hasHeader ? first.Previous.EndBytes : 0, false);
-        List<SyncJournalEntry> entries = hasHeader ? [] : [first];
+        var hasHeader = path == HeaderPath && journal.Length >= HeaderBytes;
+        var (syncedBytes, lacksSynced) = (hasHeader ? note?.Previous.EndBytes ?? 0 : 0, false);
+        var entries = new List<SyncJournalEntry>();
+        rest = journal[(path == HeaderPath ? int.Min(HeaderBytes, journal.Length) : 0)..];
         do
         {
-            while (SyncJournalEntry.Take(ref rest, first.Generation) is { } entry)
+            while (SyncJournalEntry.Take(ref rest, generation) is { } entry)
             {
                 entries.Add(entry);
             }
@@ -59,7 +68,7 @@ internal sealed record JournalContents(List<SyncJournalEntry> Entries, bool HasH
             }
             lacksSynced = true;
         }
-        while (TrySkipDamage(ref rest, first.Generation));
+        while (TrySkipDamage(ref rest, generation));
         return new(entries, hasHeader, lacksSynced);
     }
 

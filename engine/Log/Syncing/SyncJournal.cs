@@ -104,9 +104,10 @@ internal sealed class SyncJournal(IShard shard, IDisk disk, DiskRoom room)
             _headerProof = disk.Keep(FileName);
             _headerProof.Set(0, synced: 0);
         }
-        var header = JournalContents.Header(_generation, _unnotedBytes);
+        var note = JournalContents.Note(_generation, _unnotedBytes);
         _unnotedBytes = 0;
-        return (await disk.Write(_file!, 0, [header])).Status is IoStatus.Ok or IoStatus.NoSpace;
+        var written = await disk.Write(_file!, JournalContents.NotePosition, [note]);
+        return written.Status is IoStatus.Ok or IoStatus.NoSpace;
     }
 
     /// <summary>
@@ -146,7 +147,7 @@ internal sealed class SyncJournal(IShard shard, IDisk disk, DiskRoom room)
     private byte[] BeginGeneration()
     {
         _generation = shard.Random(FileName).Next();
-        return JournalContents.Header(_generation, JournalContents.HeaderBytes);
+        return JournalContents.Header(_generation);
     }
 
     private async EngineTask<IoStatus> Create()

@@ -90,7 +90,7 @@ internal readonly record struct SyncJournalEntry(
         return entry;
     }
 
-    public static ulong GenerationOf(ReadOnlySpan<byte> entry) =>
+    private static ulong GenerationOf(ReadOnlySpan<byte> entry) =>
         BinaryPrimitives.ReadUInt64BigEndian(entry[GenerationPosition..]);
 }
 

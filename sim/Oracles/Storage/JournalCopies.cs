@@ -19,32 +19,9 @@ internal sealed class JournalCopies : IDiskWatcher
 
     public void OnDiskAsked(World world, SimDisk disk, in DiskRequest request)
     {
-        if (request is { Kind: DiskRequestKind.Truncate, Offset: 0, Path: SyncJournal.FileName })
-        {
-            OnEmptied(world, disk);
-        }
-    }
-
-    public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
-    {
-        if (request.Path != SyncJournal.FileName)
-        {
-            return;
-        }
-        if (request is { Kind: DiskRequestKind.Write, Offset: 0 }
-            && _journals.GetValueOrDefault(disk)?.HasBegunAgain() == true)
-        {
-            OnEmptied(world, disk);
-        }
-        if (request.Kind == DiskRequestKind.Sync)
-        {
-            OnSynced(disk);
-        }
-    }
-
-    private void OnEmptied(World world, SimDisk disk)
-    {
-        if (!_journals.Remove(disk, out var journal))
+        if (request is not { Kind: DiskRequestKind.Truncate or DiskRequestKind.Write, Offset: 0 }
+            || request.Path != SyncJournal.FileName
+            || !_journals.Remove(disk, out var journal))
         {
             return;
         }
@@ -61,9 +38,11 @@ internal sealed class JournalCopies : IDiskWatcher
         }
     }
 
-    private void OnSynced(SimDisk disk)
+    public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
     {
-        if (disk.Tree.Root.Durable.GetValueOrDefault(SyncJournal.FileName) is not FileNode file)
+        if (request.Kind != DiskRequestKind.Sync
+            || request.Path != SyncJournal.FileName
+            || disk.Tree.Root.Durable.GetValueOrDefault(SyncJournal.FileName) is not FileNode file)
         {
             return;
         }
@@ -82,13 +61,6 @@ internal sealed class JournalCopies : IDiskWatcher
         public FileNode File => file;
 
         public List<(string Path, FileNode Segment)> Segments { get; } = [];
-
-        /// <summary>Whether the first entry is no longer of the generation that was read.</summary>
-        public bool HasBegunAgain()
-        {
-            Span<byte> first = stackalloc byte[JournalContents.HeaderBytes];
-            return file.Read(0, first) < first.Length || SyncJournalEntry.GenerationOf(first) != _generation;
-        }
 
         public void ReadOn(SimDisk disk)
         {

@@ -132,6 +132,23 @@ public sealed class SyncJournalTests
     }
 
     [Fact]
+    public void No_torn_byte_of_the_header_hides_an_entry()
+    {
+        var journal = DiskOf(Written(seed: 1, "a", "b")).Contents(SyncJournal.FileName)!;
+        var count = JournalContents.Of(journal).Entries.Count;
+        for (var position = 0; position < JournalContents.HeaderBytes; position++)
+        {
+            var torn = journal.ToArray();
+            torn[position] ^= 0xFF;
+
+            var contents = JournalContents.Of(torn);
+
+            Assert.Equal(count, contents.Entries.Count);
+            Assert.True(contents is { HasHeader: true, LacksSynced: false });
+        }
+    }
+
+    [Fact]
     public void A_power_cut_alone_never_looks_like_a_damaged_journal()
     {
         for (var seed = 1UL; seed <= 20; seed++)

@@ -45,7 +45,8 @@ public sealed class MetadataRepairTests
     {
         var (leader, hit, behind) = (_bench.Controller, _bench.Others[0], _bench.Others[1]);
         _bench.Crash(behind, CrashKind.Process);
-        _bench.Run(() => _bench.Admin.CreateTopics([new NewTopic("late", 1, 1)], 5_000));
+        _bench.World.RunForMs(100);    // the client notices its closed connection
+        Assert.True(_bench.Run(() => _bench.Admin.CreateTopics([new NewTopic("late", 1, 1)], 5_000)).IsOk);
         RestartDamaged(hit);
         _bench.Until(() => HasAside(hit));
 

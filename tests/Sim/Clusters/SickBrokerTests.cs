@@ -211,6 +211,7 @@ public sealed class SickBrokerTests
         bool isControllerFirst = false, string setting = "min.insync.replicas=2", int count = 3)
     {
         _bench = new(seed: 1, count, settings: [setting]);
+        _bench.World.RunForMs(2_500);    // a new controller hands over only to brokers that it has heard
         int[] replicas =
             [.. _bench.Ids.OrderBy(id => id == _bench.Controller != isControllerFirst)
                 .Select(static it => it.Value)];
