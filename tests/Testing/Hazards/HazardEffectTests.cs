@@ -3,6 +3,7 @@ using System.Linq;
 using Confluent.Kafka;
 using Testbed.Testing.Common;
 using Testbed.Testing.Simulation;
+using Testbed.Tests.Shared;
 using Testbed.Tests.Testing.Services;
 using Xunit;
 using Xunit.Abstractions;
@@ -87,7 +88,7 @@ public sealed class HazardEffectTests(ITestOutputHelper output)
         "The replayed run passed",
         OrderDesk.With("", new() { Replay = "1:1:t::5:l:d8000:hazard,recreated-topic,orders" }).Check());
 
-    [Fact]
+    [LongFact]
     public void The_careful_service_survives_all_hazards()
     {
         var summary = OrderDesk.With("", new() { MaxTest = 3, Hazards = ["all"] }).Check();

@@ -48,7 +48,7 @@ public sealed class ScenarioCommandTests : IDisposable
         Assert.Contains('/', small.Scenario!.Inputs);
     }
 
-    [Fact]
+    [LongFact]
     public async Task The_program_tells_shrinks_and_explores_an_aimed_failure()
     {
         var test = $"{typeof(BuggyServices).FullName}.{nameof(BuggyServices.Commit_before_processing)}";
@@ -68,7 +68,7 @@ public sealed class ScenarioCommandTests : IDisposable
             ($"{story["names"]!["101"]}", $"{turn["text"]}", $"{turn["record"]}"));
     }
 
-    [Fact]
+    [LongFact]
     public async Task The_program_replays_shrinks_and_shows_the_failure_of_a_protocol()
     {
         var scenario = new ClusterScenario(typeof(ScenarioCommandTests), nameof(Lease_after_a_restart));
@@ -104,7 +104,7 @@ public sealed class ScenarioCommandTests : IDisposable
         Assert.Equal(saved.Faults, PlanText.Read(await File.ReadAllTextAsync(In("small.json"))).Faults);
     }
 
-    [Fact]
+    [LongFact]
     public async Task The_explorer_runs_a_test_in_different_orders() => Assert.Contains(
         "runs=3 orders=3 broken=0",
         await Testbed(0, "explore", Save(SmallBilling(1)), "--assembly", Tests, "--runs", "3"));
