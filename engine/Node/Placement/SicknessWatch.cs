@@ -4,6 +4,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Followers;
+using Testbed.Node.Metadata;
 using Testbed.Node.Replication;
 using Testbed.Node.Serving;
 using Testbed.Node.Settings;
@@ -21,13 +22,14 @@ namespace Testbed.Node.Placement;
 /// closes the connections that ask it for metadata.
 /// </remarks>
 internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, Action sendHeartbeat)
-    : IRoleWatcher, IWork
+    : IRoleWatcher, IMetadataWatcher, IWork
 {
     private const long LookMs = 250;
-    private const long AloneMs = 10_000;
+    private const long AloneMs = 10_000;    // an idle single node should rarely wake up
 
     private readonly bool _judgesPeers = !node.Settings.Values.IsGiven(Setting.Replica.LagTimeMaxMs);
     private readonly DelayMeter _timers = new();
+    private readonly WaitList _joins = new(node.Shard);    // woken when another broker is known
     private List<Peer> _peers = [];
     private (Slowness Disk, Slowness Process, bool IsCordoned) _own;
     private List<Uuid> _earlyAckTopics = [];    // of the last heartbeat
@@ -35,9 +37,12 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
     private List<int> _demoted = [];
     private bool _hasNewRole;
 
+    private bool IsAlone => !node.Image.Brokers.Skip(1).Any();
+
     public void Start()
     {
         node.Self.Watch(this);
+        node.Metadata.Watch(this);
         _ = Watch();
     }
 
@@ -84,6 +89,14 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
         }
     }
 
+    void IMetadataWatcher.OnChanged(IReadOnlyCollection<Uuid> topics)
+    {
+        if (!IsAlone)
+        {
+            _joins.WakeAll();
+        }
+    }
+
     void IWork.Run(long token)
     {
         _hasNewRole = false;
@@ -110,10 +123,16 @@ internal sealed class SicknessWatch(NodeContext node, ReplicaFetchers fetchers, 
     {
         while (true)
         {
-            var pauseMs = node.Image.Brokers.Skip(1).Any() ? LookMs : AloneMs;
-            var began = node.Shard.Now;
-            await node.Shard.Delay(pauseMs);
-            Look(node.Shard.Now.MsSince(began) - pauseMs);
+            var (began, pauseMs) = (node.Shard.Now, IsAlone ? AloneMs : LookMs);
+            if (IsAlone)
+            {
+                await _joins.Wait(began.PlusMs(pauseMs));
+            }
+            else
+            {
+                await node.Shard.Delay(pauseMs);
+            }
+            Look(long.Max(0, node.Shard.Now.MsSince(began) - pauseMs));
         }
     }
 

@@ -144,6 +144,21 @@ public sealed class SickBrokerTests
         _bench.Until(() => State.Leader.Value == replicas[0]);
     }
 
+    /// <summary>In some seeds the leader registers first, and is the only broker for a moment.</summary>
+    [Fact]
+    public void A_broker_that_has_begun_alone_watches_itself_as_soon_as_others_join()
+    {
+        for (var seed = 1UL; seed <= 8; seed++)
+        {
+            var sick = new NodeId(Start(seed: seed)[0]);
+
+            SlowDown(sick, 60_000);
+            Write();
+
+            _bench.Until(() => State.Leader != sick, 2_800);
+        }
+    }
+
     [Fact]
     public void A_restarted_follower_is_not_blamed_for_its_absence()
     {
@@ -208,10 +223,12 @@ public sealed class SickBrokerTests
     }
 
     private int[] Start(
-        bool isControllerFirst = false, string setting = "min.insync.replicas=2", int count = 3)
+        bool isControllerFirst = false,
+        string setting = "min.insync.replicas=2",
+        int count = 3,
+        ulong seed = 1)
     {
-        _bench = new(seed: 1, count, settings: [setting]);
-        _bench.World.RunForMs(2_500);    // a new controller hands over only to brokers that it has heard
+        _bench = new(seed, count, settings: [setting]);
         int[] replicas =
             [.. _bench.Ids.OrderBy(id => id == _bench.Controller != isControllerFirst)
                 .Select(static it => it.Value)];
