@@ -14,7 +14,7 @@ public sealed class CompactionBesideKafkaTests(ITestOutputHelper output)
 {
     private static readonly string[] Topics = ["plain", "packed", "append-time"];
 
-    [FactWith(Need.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task Kafka_and_we_make_the_same_of_random_logs()
     {
         var seed = (ulong)TestSeed.Next(output);

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
+using Testbed.Tests.Shared;
 using Testbed.Wire;
 using Xunit;
 
@@ -24,7 +25,7 @@ public sealed class ConformanceTests(ConformanceFixture shared) : IClassFixture<
     public async Task Answers_are_Kafkas_or_listed(string area) =>
         AssertNone(Listed.Judge(await Play(new ScenarioArea(area)), [area]));
 
-    [Fact]
+    [LongFact]
     public async Task Answers_are_the_same_when_leader_and_coordinators_are_three_nodes()
     {
         await using var cluster =

@@ -1,5 +1,6 @@
 using System.Linq;
 using System.Threading.Tasks;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Interop;
@@ -12,7 +13,7 @@ public sealed class KillTests
 
     [TheoryWith(Need.ConfluentPython | Need.Kcat)]
     [InlineData(false)]
-    [InlineData(true)]
+    [LongData(true)]
     public async Task Nothing_acknowledged_is_missing_after_five_kills(bool isIdempotent)
     {
         await using var broker = await BrokerProcess.Start($"num.partitions={BrokerFixture.PartitionCount}");

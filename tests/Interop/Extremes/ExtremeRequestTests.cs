@@ -56,7 +56,7 @@ public sealed class ExtremeRequestTests(ITestOutputHelper output)
             static line => line.Contains("a bug in") || line.Contains("more memory than"));
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_client_that_fills_the_heap_with_state_is_refused_and_the_node_starts_again()
     {
         await using var broker =

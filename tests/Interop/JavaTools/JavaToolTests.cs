@@ -15,7 +15,7 @@ public sealed class JavaToolTests(BrokerFixture fixture) : IClassFixture<BrokerF
 {
     private readonly BrokerProcess _broker = fixture.Broker;
 
-    [FactWith(Need.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task Topics_are_created_grown_listed_described_and_deleted()
     {
         const string Topic = "tool-topics";
@@ -54,7 +54,7 @@ public sealed class JavaToolTests(BrokerFixture fixture) : IClassFixture<BrokerF
         Assert.Equal(Enumerable.Range(90, 10).Select(static i => $"line {i}"), read.Lines);
     }
 
-    [FactWith(Need.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task An_idempotent_producer_gets_every_record_acknowledged_by_all()
     {
         const string Topic = "tool-verifiable";
@@ -84,7 +84,7 @@ public sealed class JavaToolTests(BrokerFixture fixture) : IClassFixture<BrokerF
         Assert.Equal(10, Assert.Single(read.Lines).Length);
     }
 
-    [FactWith(Need.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task The_performance_tool_writes_all_its_records()
     {
         const string Topic = "tool-performance";
@@ -96,7 +96,7 @@ public sealed class JavaToolTests(BrokerFixture fixture) : IClassFixture<BrokerF
         Assert.Equal(50_000, await RecordCount(Topic));
     }
 
-    [FactWith(Need.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task Records_are_deleted_up_to_an_offset()
     {
         const string Topic = "tool-delete";
@@ -115,7 +115,7 @@ public sealed class JavaToolTests(BrokerFixture fixture) : IClassFixture<BrokerF
             ["tool-delete:0:4"], (await Run("get-offsets", "--topic", Topic, "--time", "latest")).Lines);
     }
 
-    [FactWith(Need.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task Settings_of_topics_and_brokers_are_described()
     {
         await Run("topics", "--create", "--topic", "tool-configs", "--config", "cleanup.policy=compact");

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Compression;
+using Testbed.Tests.Shared;
 using Testbed.Wire;
 using Xunit;
 
@@ -47,7 +48,7 @@ public sealed class LibraryWorkloadTests(BrokerClusters clusters) : IClassFixtur
     }
 
     /// <summary>Requests time out after a second, and the brokers throttle the client for longer.</summary>
-    [Theory]
+    [LongTheory]
     [BrokerKindData(BrokerKind.Testbed)]
     [BrokerKindData(BrokerKind.Kafka)]
     public async Task A_client_beyond_its_quotas_is_slow_and_loses_nothing(BrokerKind kind)
@@ -115,7 +116,7 @@ public sealed class LibraryWorkloadTests(BrokerClusters clusters) : IClassFixtur
     }
 
     /// <summary>max.message.bytes has its default, which is about the packed batch.</summary>
-    [Theory]
+    [LongTheory]
     [BrokerKindData(BrokerKind.Testbed)]
     [BrokerKindData(BrokerKind.Kafka)]
     public async Task A_record_of_70_MiB_that_packs_well_is_stored_and_read(BrokerKind kind)

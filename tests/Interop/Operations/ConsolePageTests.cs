@@ -46,7 +46,7 @@ public sealed class ConsolePageTests
         Assert.Equal(Steps, script.Result().Succeeded().Lines);
     }
 
-    [FactWith(Need.Chromium)]
+    [FactWith(Need.Long | Need.Chromium)]
     public async Task Share_groups_and_streams_groups_have_their_own_details()
     {
         await using var broker = await BrokerProcess.Start(
@@ -67,7 +67,7 @@ public sealed class ConsolePageTests
             script.Result().Succeeded(broker).Lines);
     }
 
-    [FactWith(Need.Chromium)]
+    [FactWith(Need.Long | Need.Chromium)]
     public async Task An_administrator_manages_schemas_access_and_deletions_and_another_user_is_denied()
     {
         await using var broker = await BrokerProcess.Start(
@@ -87,7 +87,7 @@ public sealed class ConsolePageTests
         Assert.Equal(AdminSteps, script.Result().Succeeded(broker).Lines);
     }
 
-    [FactWith(Need.Chromium)]
+    [FactWith(Need.Long | Need.Chromium)]
     public async Task Over_TLS_each_action_does_what_the_page_has_shown()
     {
         await using var nodes = await SecureNodes.Start(

@@ -13,7 +13,7 @@ public sealed class ProcedureTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(25);    // only ends a hang
 
-    [Fact]
+    [LongFact]
     public async Task Each_procedure_keeps_all_records_and_offsets() => Assert.Equal(
         ["rolling-upgrade", "add-node", "remove-node", "replace-disk", "backup and restore"],
         await Run("maintain"));
@@ -36,7 +36,7 @@ public sealed class ProcedureTests
     public async Task MirrorMaker_brings_topics_and_offsets_from_Kafka() =>
         Assert.Equal(["mirror-from-kafka"], await Run("mirror", KafkaLauncher.Path!));
 
-    [Fact]
+    [LongFact]
     public async Task A_copier_goes_on_exactly_once_after_a_live_backup_is_restored_on_five_nodes() =>
         Assert.Equal(
             ["two backups", "another moment is refused", "all is kept", "each input once", "damage is found"],

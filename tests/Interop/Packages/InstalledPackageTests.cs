@@ -80,7 +80,7 @@ public sealed class InstalledPackageTests(ReleaseFiles release) : IDisposable
         await AssertNothingStays(WithJUnit + "$junit Killed");
     }
 
-    [FactWith(Need.TestRunners)]
+    [FactWith(Need.Long | Need.TestRunners)]
     public async Task No_class_of_JUnit_changes_the_next_one()
     {
         var output = await Run(WithJUnit + """
@@ -93,7 +93,7 @@ public sealed class InstalledPackageTests(ReleaseFiles release) : IDisposable
         Assert.Contains(" 6 tests successful", output);
     }
 
-    [FactWith(Need.TestRunners)]
+    [FactWith(Need.Long | Need.TestRunners)]
     public async Task The_jar_deletes_the_programs_of_versions_that_are_not_used_any_more()
     {
         var output = await Run(WithJUnit + """
@@ -108,7 +108,7 @@ public sealed class InstalledPackageTests(ReleaseFiles release) : IDisposable
         Assert.DoesNotContain("old-", output);
     }
 
-    [FactWith(Need.TestRunners | Need.JavaTools)]
+    [FactWith(Need.Long | Need.TestRunners | Need.JavaTools)]
     public async Task The_jar_serves_the_client_of_Kafka()
     {
         var output = await Run(WithJUnit + """

@@ -46,13 +46,13 @@ public sealed class TutorialTests : IDisposable
         python3() { /usr/bin/python3 "$@" --without-pip --system-site-packages; }
         """);
 
-    [FactWith(Need.TestRunners | Need.KafkaJs)]
+    [FactWith(Need.Long | Need.TestRunners | Need.KafkaJs)]
     public Task A_reader_finds_and_mends_the_bug_in_Node() => FindAndMend("nodejs.md", """
         forbid python3 javac
         export npm_config_prefer_offline=true npm_config_audit=false
         """);
 
-    [FactWith(Need.TestRunners | Need.JavaTools)]
+    [FactWith(Need.Long | Need.TestRunners | Need.JavaTools)]
     public Task A_reader_finds_and_mends_the_bug_in_Java() => FindAndMend("java.md", """
         forbid python3 node npm
         export JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'

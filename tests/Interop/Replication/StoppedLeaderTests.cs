@@ -1,4 +1,5 @@
 using System.Threading.Tasks;
+using Testbed.Tests.Shared;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -9,7 +10,7 @@ public sealed class StoppedLeaderTests(ITestOutputHelper output)
 {
     [TheoryWith(Need.Kcat)]
     [InlineData(LeaderFault.Killed)]
-    [InlineData(LeaderFault.Held)]
+    [LongData(LeaderFault.Held)]
     public async Task Every_record_is_on_all_replicas_once_though_leaders_stop(LeaderFault fault)
     {
         await using var cluster = await ClusterProcesses.Start(new LoopbackNetwork(), FaultRun.Settings);

@@ -1,4 +1,5 @@
 using System.Threading.Tasks;
+using Testbed.Tests.Shared;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -9,7 +10,7 @@ public sealed class UnreachableLeaderTests(ITestOutputHelper output)
 {
     [TheoryWith(Need.SeparateNetworks | Need.Kcat)]
     [InlineData(LeaderFault.Muted)]
-    [InlineData(LeaderFault.CutOff)]
+    [LongData(LeaderFault.CutOff)]
     public async Task Every_record_is_on_all_replicas_once_though_leaders_are_out_of_reach(LeaderFault fault)
     {
         await using var networks = await SeparateNetworks.Create();

@@ -1,6 +1,7 @@
 using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Tests.Engine.Log.Golden;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Interop;
@@ -30,8 +31,8 @@ public sealed class GoldenOnDiskTests
 
     [TheoryWith(Need.JavaTools)]
     [InlineData("single-clean/data1")]
-    [InlineData("single-killed/data1")]
-    [InlineData("cluster3-clean/data2")]
+    [LongData("single-killed/data1")]
+    [LongData("cluster3-clean/data2")]
     public async Task Kafka_accepts_a_directory_that_we_have_gone_on_with(string dataDirectory)
     {
         await using var copy = new GoldenCopy(dataDirectory);
@@ -50,7 +51,7 @@ public sealed class GoldenOnDiskTests
         Assert.Empty(KafkaDumpTool.ComplaintsIn(await KafkaDumpTool.Producers(copy.Path)));
     }
 
-    [FactWith(Need.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task Kafka_complains_of_a_damaged_directory()
     {
         await using var copy = new GoldenCopy("single-damaged/before");

@@ -20,7 +20,7 @@ public sealed class KillLoopTests(ITestOutputHelper output)
     private const int AcknowledgedMin = 50;
     private const int AcknowledgedMax = 400;
 
-    [FactWith(Need.ConfluentPython | Need.Kcat)]
+    [FactWith(Need.Long | Need.ConfluentPython | Need.Kcat)]
     public async Task Nothing_acknowledged_is_lost_and_every_directory_is_sound_however_often_it_is_killed()
     {
         var seed = TestSeed.Next(output);

@@ -20,7 +20,7 @@ public sealed class S3BackupTests(S3Server store) : IClassFixture<S3Server>
         "remote.log.manager.task.interval.ms=300",
     ];
 
-    [FactWith(Need.S3 | Need.Kcat)]
+    [FactWith(Need.Long | Need.S3 | Need.Kcat)]
     public async Task After_the_return_to_a_backup_each_record_from_before_and_after_is_read_once()
     {
         await using var cluster = await ClusterProcesses.Start(new StoreNetwork(), Settings);

@@ -12,6 +12,7 @@ using Testbed.Testing.Processes.Runs;
 using Testbed.Testing.Processes.Search;
 using Testbed.Testing.Processes.Setup;
 using Testbed.Testing.Processes.Verdicts;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Interop;
@@ -119,11 +120,11 @@ public sealed class HazardTests : IDisposable
     /// <summary>The test below has these hazards only for a worker with transactions.</summary>
     [TheoryWith(Need.ConfluentPython)]
     [InlineData("leader-loss")]
-    [InlineData("refused-in-flight")]
+    [LongData("refused-in-flight")]
     public async Task An_idempotent_producer_survives(string hazard) =>
         Assert.Null((await Run(hazard, flaw: "")).Finding?.Description);
 
-    [FactWith(Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task The_careful_worker_survives_all_hazards()
     {
         var result = await Search(0, "--faults", "hazards", "--runs", "1", "--env", "TRANSACTS=1");
@@ -140,7 +141,7 @@ public sealed class HazardTests : IDisposable
         AssertSurvivedAll(result);
     }
 
-    [FactWith(Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task A_risk_passes_with_its_record_its_condition_and_its_cure()
     {
         var report = Path.Join(_test.Folder, "report.xml");
@@ -154,7 +155,7 @@ public sealed class HazardTests : IDisposable
         Assert.Matches(@"no run had the hazard duplicate.*Raise --runs", summary);
     }
 
-    [FactWith(Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task A_loss_at_the_crash_of_a_broker_fails_a_default_search()
     {
         var result = await Search(1, "--runs", "1", "--env", "FLAW=leader-loss");
@@ -174,7 +175,7 @@ public sealed class HazardTests : IDisposable
 
     [TheoryWith(Need.ConfluentPython)]
     [InlineData("leader-loss", "tombstone", "careful writes with acks=1.")]
-    [InlineData("aborted-input", "aborted-input", null)]
+    [LongData("aborted-input", "aborted-input", null)]
     public async Task The_requests_show_a_setting_unless_its_hazard_is_ruled_out(
         string flaw, string ruledOut, string? shown)
     {
@@ -187,7 +188,7 @@ public sealed class HazardTests : IDisposable
 
     [TheoryWith(Need.ConfluentPython)]
     [InlineData("-1", "one too low")]
-    [InlineData("1", "beyond its end")]
+    [LongData("1", "beyond its end")]
     public async Task The_requests_show_a_wrong_commit(string excess, string shown)
     {
         var options = Options with { Variables = [new("COMMIT_EXCESS", excess)] };

@@ -54,7 +54,7 @@ public sealed class HonestVerdictTests : IDisposable
         Assert.Contains("to late only in a run that waited for 15 s", $"{result["error"]}");
     }
 
-    [FactWith(Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task The_runs_of_a_service_with_its_own_port_take_turns()
     {
         var (_, said) =
@@ -77,7 +77,7 @@ public sealed class HonestVerdictTests : IDisposable
     }
 
     /// <summary>No file is ever open, so only the failure shows that the folder is shared.</summary>
-    [FactWith(Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task Runs_that_share_a_hidden_folder_keep_their_pass()
     {
         var pids = Directory.CreateDirectory(Path.Join(_test.Folder, "pids")).FullName;
@@ -161,7 +161,7 @@ public sealed class HonestVerdictTests : IDisposable
         await Copy(1, "", Hasty, "--replay", saved[0], "--pause", "1", "--runs", "1");
     }
 
-    [FactWith(Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task Each_test_of_a_file_has_its_own_verdict_and_cases()
     {
         _test.Save("worker.py", Copier);

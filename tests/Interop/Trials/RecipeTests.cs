@@ -24,21 +24,21 @@ public sealed class RecipeTests(SqlServers servers) : IClassFixture<SqlServers>,
 
     [TheoryWith(Need.ConfluentPython | Need.Sql)]
     [InlineData(Database, "--runs 2 --faults fail", "passed 2 runs with 2 faults: fail 2")]
-    [InlineData("A Python worker", "--runs 1", "Ok, billing passed")]
-    [InlineData("HTTP to Kafka", "--runs 2 --jobs 2 --instances 2", "passed 2 runs with 2 faults")]
-    [InlineData("An outbox", "--runs 1", "writes 8 records to orders")]
-    [InlineData(
+    [LongData("A Python worker", "--runs 1", "Ok, billing passed")]
+    [LongData("HTTP to Kafka", "--runs 2 --jobs 2 --instances 2", "passed 2 runs with 2 faults")]
+    [LongData("An outbox", "--runs 1", "writes 8 records to orders")]
+    [LongData(
         "Kafka to HTTP",
         "--runs 1 --replay burst:1-2:fail,1,before,http,payments,2,60000,1,unavailable",
         "it dead-lettered 1 input in orders-dlq")]
-    [InlineData(
+    [LongData(
         "Several programs",
         "--runs 1 --replay burst:1-2:kill,2,after,http,payments,1,0",
         "It repeated records in payments after kill (1 run)")]
     public async Task The_correct_service_passes(string heading, string flags, string words) =>
         Assert.Contains(words, await Run(heading, $"--pause 1 {flags}", hasBug: false));
 
-    [FactWith(Need.JavaTools)]
+    [FactWith(Need.Long | Need.JavaTools)]
     public async Task The_Java_service_passes() =>
         Assert.Contains("Ok, Billing passed", await Run(Java, "--pause 1 --runs 1", hasBug: false));
 

@@ -24,13 +24,13 @@ public sealed class SeenMistakeTests : IDisposable
         await Search(1, "drops_its_batch", "--replay", $"{failure["case"]}", "--runs", "1");
     }
 
-    [TheoryWith(Need.ConfluentPython)]
+    [TheoryWith(Need.Long | Need.ConfluentPython)]
     [InlineData("keeps_the_first_of_each_key")]
     [InlineData("keeps_the_last_of_each_key")]
     public async Task A_service_that_leaves_inputs_out_on_purpose_passes(string way) =>
         Assert.Contains("no result was seen", $"{(await Search(0, way, OneHarmlessRun))["assumed"]}");
 
-    [FactWith(Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task Last_inputs_that_wait_for_a_full_batch_give_no_verdict() => Assert.Contains(
         "neither finishes nor commits its last 2 inputs",
         $"{(await Search(2, "waits_for_three", OneHarmlessRun))["error"]}");
@@ -97,7 +97,7 @@ public sealed class SeenMistakeTests : IDisposable
     }
 
     /// <summary>The new process has nothing to fetch.</summary>
-    [FactWith(Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task A_reader_of_end_offsets_survives_a_kill_after_its_last_commit()
     {
         string[] replay = ["--replay", "burst:all:kill,1,after,commit,orders-0,8,0", "--runs", "1"];

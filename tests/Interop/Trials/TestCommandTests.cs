@@ -53,7 +53,7 @@ public sealed class TestCommandTests : IDisposable
         Assert.Contains(
             "nothing to compare", $"{(await Copy(2, "a\n", "value = None", "--pause", "1"))["error"]}");
 
-    [FactWith(Need.KafkaPython)]
+    [FactWith(Need.Long | Need.KafkaPython)]
     public async Task A_dump_that_keeps_the_rows_of_the_run_before_does_not_pass()
     {
         var rows = _test.Save("rows", "");
@@ -65,7 +65,7 @@ public sealed class TestCommandTests : IDisposable
         Assert.Contains("Empty its tables with --before", $"{result["error"]}");
     }
 
-    [FactWith(Need.KafkaPython)]
+    [FactWith(Need.Long | Need.KafkaPython)]
     public async Task A_service_is_set_up_after_its_start_and_its_heartbeats_are_left_out()
     {
         const string Beats = """
@@ -82,7 +82,7 @@ public sealed class TestCommandTests : IDisposable
         Assert.Equal("out", $"{Assert.Single(result["compared"]!.AsArray())!["topic"]}");
     }
 
-    [FactWith(Need.KafkaPython)]
+    [FactWith(Need.Long | Need.KafkaPython)]
     public async Task The_start_of_a_job_without_inputs_is_no_pause()
     {
         const string Job = """
@@ -97,7 +97,7 @@ public sealed class TestCommandTests : IDisposable
         Assert.Equal(1, (int)result["compared"]![0]!["records"]!);
     }
 
-    [FactWith(Need.KafkaPython)]
+    [FactWith(Need.Long | Need.KafkaPython)]
     public async Task A_service_that_parks_all_inputs_does_not_pass()
     {
         const string Parks = "producer.send('orders.DLT', value).get(); value = None";
@@ -106,7 +106,7 @@ public sealed class TestCommandTests : IDisposable
         Assert.Contains("dead-lettered all inputs", $"{parked["error"]}");
     }
 
-    [FactWith(Need.KafkaPython)]
+    [FactWith(Need.Long | Need.KafkaPython)]
     public async Task A_service_that_needs_one_partition_passes_with_a_risk()
     {
         string[] flags = ["--runs", "4", "--jobs", "2", "--faults", "refuse", "--pause", "1"];
@@ -129,7 +129,7 @@ public sealed class TestCommandTests : IDisposable
         Assert.Equal(2, (int)result["compared"]![0]!["records"]!);
     }
 
-    [FactWith(Need.KafkaPython)]
+    [FactWith(Need.Long | Need.KafkaPython)]
     public async Task A_write_after_a_pause_is_seen_and_hit_with_an_input_that_has_a_key()
     {
         const string Late = "assert message.key == b'k'; consumer.commit(); __import__('time').sleep(3)";

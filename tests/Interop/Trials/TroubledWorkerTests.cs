@@ -47,7 +47,7 @@ public sealed class TroubledWorkerTests : IDisposable
     }
 
     /// <summary>The careful worker of <see cref="HazardTests"/> meets the other hazards.</summary>
-    [FactWith(Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task The_sound_worker_survives_the_errors_of_servers_and_of_its_producer()
     {
         string[] names = ["fatal-error", "silent-server", "late-effect", "registry-outage"];
@@ -83,7 +83,7 @@ public sealed class TroubledWorkerTests : IDisposable
         Assert.Equal(["rejected-write"], Survived(result));
     }
 
-    [FactWith(Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task State_that_enters_the_next_run_is_named()
     {
         var state = Path.Join(_test.Folder, "seen.db");

@@ -2,6 +2,7 @@ using System;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Tasks;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Interop;
@@ -41,18 +42,18 @@ public sealed class UnreadRequestTests : IDisposable
 
     [TheoryWith(Need.ConfluentPython)]
     [InlineData("--http", @"send(b'GET /i/_search?q=a HTTP/1.1\r\nHost: a\r\n\r\n')", "_search?q=a to")]
-    [InlineData("--http", "", "has sent no request to server")]
-    [InlineData("--relay", Tls, "are encrypted")]
-    [InlineData("--relay", @"send(b'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')", "use HTTP/2")]
-    [InlineData("--relay", "greet_mongo()", "directConnection=true")]
+    [LongData("--http", "", "has sent no request to server")]
+    [LongData("--relay", Tls, "are encrypted")]
+    [LongData("--relay", @"send(b'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')", "use HTTP/2")]
+    [LongData("--relay", "greet_mongo()", "directConnection=true")]
     public async Task The_test_says_why_it_has_no_verdict(string flag, string forOrder, string words) =>
         Assert.Contains(words, await Run(2, flag, "", forOrder, "--faults", "fail"));
 
     [TheoryWith(Need.ConfluentPython)]
     [InlineData("--http", @"send(b'GET /settings HTTP/1.1\r\nHost: a\r\n\r\n')", "", "--faults fail")]
-    [InlineData("--http", "", "", "--faults fail --leave-out server")]
-    [InlineData("--relay", "", @"send(b'*1\r\n$4\r\nPING\r\n')", "--faults fail")]
-    [InlineData("--relay", "", Tls, "--faults drop-connections")]
+    [LongData("--http", "", "", "--faults fail --leave-out server")]
+    [LongData("--relay", "", @"send(b'*1\r\n$4\r\nPING\r\n')", "--faults fail")]
+    [LongData("--relay", "", Tls, "--faults drop-connections")]
     public Task A_sound_use_passes(string flag, string atStart, string forOrder, string flags) =>
         Run(0, flag, atStart, forOrder, flags.Split(' '));
 

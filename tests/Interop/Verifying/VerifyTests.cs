@@ -42,7 +42,7 @@ public sealed class VerifyTests : IDisposable
         Assert.True(File.Exists($"{result["folder"]}/timeline.html"));
     }
 
-    [Fact]
+    [LongFact]
     public async Task A_generated_plan_passes_on_three_nodes()
     {
         var result = await Verify(0, "--seed", "4", "--seconds", "6", "--network", "127.0.5.0/24");
@@ -67,7 +67,7 @@ public sealed class VerifyTests : IDisposable
     }
 
     /// <summary>A record lingers for 5 ms, so the limit is exceeded on any machine.</summary>
-    [Fact]
+    [LongFact]
     public async Task A_pause_above_the_limit_fails_the_run() => Assert.Contains(
         "the limit is 1 ms. All other checks passed, so the records were right",
         $"{(await Verify(1, Saved(OneNode), "--max-pause-ms", "1"))["violation"]}");

@@ -40,7 +40,7 @@ public sealed class FailurePageTests : IDisposable
             "follows a record from its producer to its reader");
     }
 
-    [FactWith(Need.Chromium | Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.Chromium | Need.ConfluentPython)]
     public async Task Results_are_linked_to_their_inputs_although_two_instances_read_far_ahead()
     {
         var result = await Kill(1, "burst:all:kill,1,before,produce,invoices,20,0", ["--instances", "2"], []);
@@ -54,7 +54,7 @@ public sealed class FailurePageTests : IDisposable
             "speaks of a test");
     }
 
-    [FactWith(Need.Chromium | Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.Chromium | Need.ConfluentPython)]
     public async Task A_run_without_a_verdict_is_not_called_a_failure()
     {
         var result = await Kill(2, "burst:1-3:kill,1,before,produce,invoices,1,0", [], ["{dir}"]);
