@@ -29,6 +29,7 @@ internal sealed class FetchReading(
     private readonly int _replica = Math.Max(request.ReplicaId, request.ReplicaState.ReplicaId);
     private readonly Instant _beganAt = node.Shard.Now;
     private RemoteDemand _demand;
+    private bool _hasLostSegment;    // a segment was replaced or deleted during the last read
     private bool _hasInsisted;    // the next read will find the queued block, and wait for its download
 
     /// <summary>True if a follower sent the fetch, false for a consumer.</summary>
@@ -86,7 +87,7 @@ internal sealed class FetchReading(
     {
         var bytes = 0L;
         var partialBytes = 0L;
-        HasOlderSegment = false;
+        (HasOlderSegment, _hasLostSegment) = (false, false);
         _demand = default;
         for (var i = 0; i < context.Parts.Count; i++)
         {
@@ -141,7 +142,7 @@ internal sealed class FetchReading(
         return bytes + partialBytes;
     }
 
-    /// <summary>Whether a readable end or a remote block has changed since its partition was read.</summary>
+    /// <summary>Whether a readable end, a segment or a remote block has changed since the read.</summary>
     public bool HasMoved()
     {
         foreach (var part in context.Parts)
@@ -153,7 +154,7 @@ internal sealed class FetchReading(
                 return true;
             }
         }
-        return _hasInsisted;
+        return _hasInsisted || _hasLostSegment;
     }
 
     /// <summary>
@@ -211,9 +212,9 @@ internal sealed class FetchReading(
         var aborted = await log.AbortedTransactions(from, end);
         if (!log.StillHas(slice))
         {
-            // The entries for these records may have left with their segment. The client fetches again.
+            // The entries for these records may have left with their segment, so the read is repeated.
             part.Take(LogSlice.Nothing);
-            HasOlderSegment = true;
+            _hasLostSegment = true;
             return false;
         }
         if (aborted is not null)
