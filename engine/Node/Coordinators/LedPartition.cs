@@ -61,7 +61,7 @@ internal enum CoordinatorPhase
     Loading,
     Loaded,
 
-    /// <summary>The state is unavailable until the leader changes.</summary>
+    /// <summary>The state is unavailable until the leader changes, or the log is repaired.</summary>
     Broken,
     Closed,
 }

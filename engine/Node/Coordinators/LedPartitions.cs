@@ -65,6 +65,18 @@ internal sealed class LedPartitions<T>(
         }
     }
 
+    /// <summary>Loads the state anew if the damage has stopped its loading, or may still do so.</summary>
+    public void OnRepaired(Partition partition)
+    {
+        var index = partition.Name.Partition;
+        if (partition.Name.Topic == topic && At(index) is { Led.IsLoaded: false } unloaded)
+        {
+            _partitions.Remove(index);
+            unloaded.Led.Close(unloaded);
+            OnRoleChanged(partition);
+        }
+    }
+
     /// <summary>Returns the partition with this index, loaded or not; null if it is not led here.</summary>
     public T? At(int index) => _partitions.GetValueOrDefault(index);
 

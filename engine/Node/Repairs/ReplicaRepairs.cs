@@ -134,6 +134,7 @@ internal sealed class ReplicaRepairs(NodeContext node, PartitionLifecycle partit
                 if (await repair.Run(sources))
                 {
                     _core.OnSegmentRepaired(step);
+                    node.Self.OnRepaired(partition);
                 }
                 needsNewFiles |= repair.NeedsNewFiles;
             }

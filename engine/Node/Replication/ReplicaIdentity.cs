@@ -59,6 +59,8 @@ internal sealed class ReplicaIdentity(
             watcher.OnRoleChanged(partition);
         }
     }
+
+    internal void OnRepaired(Partition partition) => _watchers.ForEach(it => it.OnRepaired(partition));
 }
 
 /// <summary>Requests ISR changes from the controller for the partitions that this node leads.</summary>
@@ -80,4 +82,9 @@ internal interface IRoleWatcher
     /// Called by a partition when this node leads it in a new epoch, stops leading it, or removes it.
     /// </summary>
     void OnRoleChanged(Partition partition);
+
+    /// <summary>Called when damaged batches of a replica have been replaced with sound ones.</summary>
+    void OnRepaired(Partition partition)
+    {
+    }
 }
