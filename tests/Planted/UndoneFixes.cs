@@ -254,7 +254,7 @@ internal static class UndoneFixes
         ]),
 
         // A broker that has failed to save its epoch is refused as an older copy of itself.
-        new("unsaved-epoch-looks-older", ["V6"], [
+        new("unsaved-epoch-looks-older", ["V1", "V6"], [
             new("engine/Node/Metadata/BrokerMembership.cs", "registeredEpoch < CopiedEnd", "CopiedEnd < 0"),
         ]),
 
