@@ -56,7 +56,7 @@ internal sealed class AssemblyFlag
         {
             var context = new TestLoadContext(path);
             var type = context.LoadFromAssemblyName(new AssemblyName(Package)).GetType(
-                $"{Package}.AssemblyScenarios");
+                $"{Package}.Search.AssemblyScenarios", throwOnError: true);
             var source =
                 (IScenarioSource)Activator.CreateInstance(type!, context.LoadFromAssemblyPath(path))!;
             source.Prepare(plan, null);    // finds a missing test before any run
