@@ -133,7 +133,8 @@ public sealed class BackupTests(OwnBroker broker) : IClassFixture<OwnBroker>, ID
         string[] create = ["backup", "create", "--bootstrap-server", broker.Address, "--to"];
 
         Assert.Contains("cannot be created", (await Invocation.Run([.. create, Store])).Error);
-        Assert.Contains("name a folder", (await Invocation.Run([.. create, "--full"])).Error);
+        Assert.Contains("--to has no value", (await Invocation.Run([.. create, "--full"])).Error);
+        Assert.Contains("name a folder", (await Invocation.Run([.. create, "--misspelt"])).Error);
     }
 
     private string[] Pieces() => Directory.GetFiles(Store, "*.log", SearchOption.AllDirectories);
