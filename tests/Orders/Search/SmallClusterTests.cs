@@ -14,29 +14,29 @@ public sealed class SmallClusterTests
     public static TheoryData<string> Worlds { get; } =
         ["produce-and-crash", "leader-change", "join-and-leave", "controller-election"];
 
-    /// <summary>Most events are less late than in the files, so that seconds are enough.</summary>
+    /// <summary>Events are less late than in the files, and few orders run, to save time.</summary>
     [Theory]
     [InlineData("produce-and-crash", 1_600)]
-    [InlineData("leader-change", 200)]
+    [InlineData("leader-change", 400)]
     [InlineData("join-and-leave", 500)]
-    [InlineData("controller-election", 300)]
+    [InlineData("controller-election", 350)]
     public void Some_orders_keep_all_promises(string world, long lateTicksMax) =>
-        Assert.InRange(RunAll(world, lateTicksMax), 10, 2_000);
+        Assert.InRange(RunAll(world, lateTicksMax, ordersMax: 100), 10, 100);
 
     [LongTheory]
     [MemberData(nameof(Worlds))]
     public void Every_order_keeps_all_promises(string world) =>
         Assert.InRange(RunAll(world, lateTicksMax: null), 100, 10_000);
 
-    /// <returns>How many orders there are.</returns>
-    private static long RunAll(string world, long? lateTicksMax)
+    /// <returns>How many orders have run.</returns>
+    private static long RunAll(string world, long? lateTicksMax, long ordersMax = long.MaxValue)
     {
         var plan = PlanText.Read(File.ReadAllText(
             Path.Combine(AppContext.BaseDirectory, "Worlds", $"{world}.json")));
         var order = plan.Order! with { HasOwnTimes = true };
         plan = plan with { Order = order with { LateTicksMax = lateTicksMax ?? order.LateTicksMax } };
         var search = new OrderSearch(plan.Order.LateTicksMax);
-        while (search.Begin())
+        while (search.OrderCount < ordersMax && search.Begin())
         {
             var run = new PlanRun(plan, search);
             var violation = run.Run().Violation;
