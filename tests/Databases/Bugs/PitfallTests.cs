@@ -30,11 +30,12 @@ public sealed class PitfallTests(ITestOutputHelper output)
     [TheoryWith(Need.Postgres)]
     [InlineData("late-commit", Lost)]
     [InlineData("check-then-insert", Repeated)]
-    [InlineData("lost-lock", Repeated)]
+    [InlineData("lost-lock", Repeated, 2_000UL)]
     [InlineData("retried-commit", Repeated)]
-    public void The_bug_is_found_and_its_replay_passes_after_the_fix(string way, string verdict)
+    public void The_bug_is_found_and_its_replay_passes_after_the_fix(
+        string way, string verdict, ulong firstSeed = CheapSeed)
     {
-        var found = Failure(way, new() { FirstSeed = CheapSeed, ShrinkRunsMax = 0 });
+        var found = Failure(way, new() { FirstSeed = firstSeed, ShrinkRunsMax = 0 });
         var replay = new ScenarioSettings { Replay = found.Split("Replay = \"")[1].Split('"')[0] };
 
         output.WriteLine(found);
