@@ -89,6 +89,8 @@ internal sealed class ReplicationEncoding
         bits = (bits << 1) + (partition.Leader == id ? 1UL : 0);
         bits = (bits << 1) + (partition.Isr.Has(id) ? 1UL : 0);
         bits = (bits << 1) + (partition.Eligible.Has(id) ? 1UL : 0);
+        bits = (bits << 1) + (partition.Doubted.Has(id) ? 1UL : 0);
+        bits = (bits << 1) + (partition.Lossy.Has(id) ? 1UL : 0);
         bits = (bits << 1) + (state.Fenced.Has(id) ? 1UL : 0);
         bits = (bits << 1) + (node.Leading is not null ? 1UL : 0);
         return (bits << 1) + (node.Leading?.Decision == partition.Decision ? 1UL : 0);

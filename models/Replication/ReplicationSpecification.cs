@@ -10,8 +10,8 @@ namespace Testbed.Models.Replication;
 
 /// <summary>
 /// A model of the replication of one partition (KIP-101, 279, 320, 497, 841, 903, 966). Followers fetch, the
-/// leader commits the records that the whole ISR has, and the controller sets the leader and the ISR. There
-/// are no unclean elections, so a partition without an electable replica stays offline.
+/// leader commits the records that the whole ISR has, and the controller sets the leader and the ISR. A
+/// partition without such a replica stays offline here; <see cref="LogElectionSpecification"/> goes on.
 /// The model has no messages; a node reads its peer's state directly. A late, lost or duplicated message is
 /// equivalent to a step taken late, never or once.
 /// <list type="bullet">

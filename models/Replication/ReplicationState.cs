@@ -41,4 +41,14 @@ internal sealed record ReplicationState(
 /// below min.insync.replicas.
 /// </param>
 internal sealed record ReplicationPartition(
-    NodeId Leader, LeaderEpoch LeaderEpoch, int Decision, ReplicaSet Isr, ReplicaSet Eligible);
+    NodeId Leader, LeaderEpoch LeaderEpoch, int Decision, ReplicaSet Isr, ReplicaSet Eligible)
+{
+    /// <summary>
+    /// The replicas that were in sync or eligible until they crashed, while there is no leader. Only
+    /// <see cref="LogElectionSpecification"/> has any.
+    /// </summary>
+    public ReplicaSet Doubted { get; init; }
+
+    /// <summary>The doubted replicas that cannot vouch for their logs.</summary>
+    public ReplicaSet Lossy { get; init; }
+}
