@@ -31,6 +31,10 @@ internal sealed class IdContract(ModelCall call)
         ModelCall.Require(
             !call.IsFallback || _state.OwnerOf(_subject, withDeleted: true) == _subject,
             RestError.SchemaNotFound);
+        ModelCall.Require(
+            !call.IsFallback || _state.Schemas.Exists(it => it.Subject == _subject)
+                || _state.Schemas.All(it => it.Id != schema.Id || it.Content.HasTextOf(schema.Content)),
+            RestError.SchemaNotFound);
         return Visible([schema, .. _state.WithId(schema.Context, schema.Id)]);
     }
 

@@ -11,12 +11,13 @@ public sealed class ContextTests
     [Fact]
     public void Each_context_counts_its_ids_and_a_subject_finds_its_context() => _bench.Play("""
         POST /subjects/refunds/versions {'schema':'refund:t'} => 200 'id':1
+        GET /schemas/ids/1?subject=unknown => 200 refund:t
         POST /contexts/.shop/subjects/orders/versions {'schema':'order:t'}
             => 200 ':.shop:orders','version':1,'id':1
         POST /subjects/:.shop:other/versions {'schema':'refund:t'} => 200 'id':2
         GET /schemas/ids/1 => 200 refund:t
         GET /schemas/ids/1?subject=orders => 200 order:t
-        GET /schemas/ids/1?subject=unknown => 200 refund:t
+        GET /schemas/ids/1?subject=unknown => 404 40403
         GET /schemas/ids/1?subject=other => 404 40403
         GET /schemas/ids/1?subject=:.none:orders => 404 40403
         GET /schemas/ids/2 => 404 40403

@@ -54,12 +54,21 @@ internal sealed class IdQueries(RestCall call)
             ?? _state.ById[(_subject.Context, id)].Max
             ?? throw NotFound(given);
         call.IsFallback = _subject is ("", not "") && schema.Subject != schema.Context + _subject.Name;
-        if (call.IsFallback && _state.OwnerOf(_subject.Name, withDeleted: true) != _subject.Name)
+        if (call.IsFallback && MayMeanOther(schema))
         {
-            throw NotFound(given);    // the subject's records have the ids of another context
+            throw NotFound(given);
         }
         return Visible(schema, _state.ById[(schema.Context, id)]);
     }
+
+    /// <summary>
+    /// A renamed topic has records whose subject is unknown. They get the default context's schema, unless
+    /// their id may be that of another context.
+    /// </summary>
+    private bool MayMeanOther(StoredSchema schema) =>
+        _state.OwnerOf(_subject.Name, withDeleted: true) != _subject.Name
+        || (!_state.Versions(_subject.Name, withDeleted: true).Any() && _state.Contexts.Keys.Any(context =>
+            _state.ById[(context, schema.Id)].Max is { } other && !other.Content.HasTextOf(schema.Content)));
 
     private static JsonObject PlaceOf(StoredSchema schema) =>
         new() { ["subject"] = schema.Subject, ["version"] = schema.Version };
