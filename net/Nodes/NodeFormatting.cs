@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Threading.Tasks;
 using Testbed.Foundation;
@@ -20,21 +21,31 @@ internal static class NodeFormatting
         EngineTask<string?> Format(IShard shard) => NodeFormat.Run(shard, settings, options);
     }
 
-    /// <summary>Asks the given controllers. Learns nothing while the node's keys are missing.</summary>
-    internal static async Task<ClusterTie> FindTie(
-        NodeSettings settings, IReadOnlyList<NetworkAddress> others)
-    {
-        var tie = ClusterTie.None;
-        using var security = new SecurityProvider(static _ => { });
-        if (others.Count > 0 && security.Load(settings.Security) is null)
-        {
-            await OfflineShard.Run(settings.NodeId, [], "asking the controllers", Ask).ConfigureAwait(false);
-        }
-        return tie;
+    /// <summary>Asks the given controllers what they know about this node.</summary>
+    internal static Task<ClusterTie> FindTie(NodeSettings settings, IReadOnlyList<NetworkAddress> others) =>
+        others is []
+            ? Task.FromResult(ClusterTie.None)
+            : Ask(settings, (shard, security) => FormatProbe.Run(shard, settings, security, others));
 
-        async EngineTask<string?> Ask(IShard shard)
+    /// <inheritdoc cref="FormatProbe.FindClusterId"/>
+    internal static Task<string?> FindClusterId(NodeSettings settings, NetworkAddress controller) =>
+        Ask(settings, (shard, security) => FormatProbe.FindClusterId(shard, settings, security, controller));
+
+    /// <summary>Returns the default value while the node's keys are missing.</summary>
+    private static async Task<T?> Ask<T>(
+        NodeSettings settings, Func<IShard, SecurityProvider, EngineTask<T>> ask)
+    {
+        T? answer = default;
+        using var security = new SecurityProvider(static _ => { });
+        if (security.Load(settings.Security) is null)
         {
-            tie = await FormatProbe.Run(shard, settings, security, others);
+            await OfflineShard.Run(settings.NodeId, [], "asking the controllers", Work).ConfigureAwait(false);
+        }
+        return answer;
+
+        async EngineTask<string?> Work(IShard shard)
+        {
+            answer = await ask(shard, security);
             return null;
         }
     }

@@ -46,12 +46,13 @@ internal static class DirectoryIdentity
     }
 
     /// <summary>
-    /// Returns the cluster id from meta.properties, else from cluster.id, else derived from
-    /// controller.quorum.voters. Returns null if all three are absent; the caller then generates an id.
+    /// Returns the cluster id from meta.properties, else from cluster.id or the host, else derived from
+    /// controller.quorum.voters. Returns null if all are absent; the caller then generates an id.
     /// </summary>
     public static string? ClusterId(NodeSettings settings, IReadOnlyList<MetaProperties?> found) =>
         found.FirstOrDefault(static meta => meta is not null)?.ClusterId
             ?? settings.ClusterId
+            ?? settings.NewClusterId
             ?? (settings.Voters.Count > 0 ? IdOf(settings.Voters) : null);
 
     /// <summary>
@@ -61,7 +62,7 @@ internal static class DirectoryIdentity
     internal static bool NeedsIdToReturn(NodeSettings settings, string clusterId, VoterSet voters)
     {
         var isOnlyController = voters.Count == 1 && voters.Find(settings.NodeId) is not null;
-        return !isOnlyController && ClusterId(settings, []) != clusterId;
+        return !isOnlyController && !settings.HasIdFromHost && ClusterId(settings, []) != clusterId;
     }
 
     /// <summary>

@@ -22,16 +22,7 @@ internal static class FormatProbe
     public static async EngineTask<ClusterTie> Run(
         IShard shard, NodeSettings settings, ISecurityProvider provider, IEnumerable<NetworkAddress> others)
     {
-        var listener = settings.Security.Controller;
-        var options = new ConnectionOptions
-        {
-            Security = new()
-            {
-                Tls = listener?.Protocol.UsesTls() == true ? provider.TlsOf(listener) : null,
-                Sasl = OwnCredentials.Of(listener, provider),
-            },
-        };
-        var tie = ClusterTie.None;
+        var (options, tie) = (OptionsOf(settings, provider), ClusterTie.None);
         foreach (var question in others.Select(it => Ask(shard, it, options)).ToList())
         {
             var found = TieOf(await question, settings);
@@ -58,6 +49,32 @@ internal static class FormatProbe
             await shard.Delay(PauseMs);
         }
         return false;
+    }
+
+    /// <summary>
+    /// Returns a controller's cluster id, or null if it has none yet or does not respond. Kafka does not tell
+    /// its id, so the result is then the id that the settings give.
+    /// </summary>
+    public static async EngineTask<string?> FindClusterId(
+        IShard shard, NodeSettings settings, ISecurityProvider provider, NetworkAddress controller)
+    {
+        var response = await Ask(shard, controller, OptionsOf(settings, provider));
+        return response is { IncarnationId.IsZero: true } ? DirectoryIdentity.ClusterId(settings, [])
+            : response?.StoredClusterId is [_, ..] id ? id
+            : null;
+    }
+
+    private static ConnectionOptions OptionsOf(NodeSettings settings, ISecurityProvider provider)
+    {
+        var listener = settings.Security.Controller;
+        return new()
+        {
+            Security = new()
+            {
+                Tls = listener?.Protocol.UsesTls() == true ? provider.TlsOf(listener) : null,
+                Sasl = OwnCredentials.Of(listener, provider),
+            },
+        };
     }
 
     private static async EngineTask<ApiVersionsResponse?> Ask(

@@ -118,6 +118,12 @@ public sealed class NodeSettings
     /// </summary>
     internal bool OnlyJoins { get; set; }
 
+    /// <summary>Whether the host finds a cluster id for new directories, so that none is derived.</summary>
+    internal bool HasIdFromHost { get; set; }
+
+    /// <summary>That id, if the directories are new.</summary>
+    internal string? NewClusterId { get; set; }
+
     public bool IsAutoCreateEnabled { get; }
 
     public bool IsDeleteEnabled { get; }

@@ -81,8 +81,9 @@ internal sealed class StartCommand
                 ? NodeServer.ReadSettings(given, _log, _settings.Notice)
                 : throw new CommandException(problem, ExitCode.Usage);
             RequireCluster(settings, _onlyJoins);
-            var exitCode = _settings.FormatFlags.Count > 0 && settings.AllDirectories.All(FormatCommand.IsNew)
-                ? await run(["format", "--ignore-formatted", .. _settings.FormatFlags], _output, stop)
+            settings.HasIdFromHost = NewClusterId.AppliesTo(_settings, settings);
+            var exitCode = settings.AllDirectories.All(FormatCommand.IsNew)
+                ? await PrepareNew(settings, run, stop)
                 : ExitCode.Ok;
             if (exitCode != ExitCode.Ok)
             {
@@ -101,6 +102,18 @@ internal sealed class StartCommand
             _output.Error.WriteLine($"error: {mistake.Message}");
             return mistake.ExitCode;
         }
+    }
+
+    private async Task<int> PrepareNew(NodeSettings settings, CommandRunner run, CancellationToken stop)
+    {
+        if (settings.HasIdFromHost)
+        {
+            settings.NewClusterId = await NewClusterId.Find(settings, _log.CreateLogger("cluster"), stop);
+        }
+        string[] idFlags = settings.NewClusterId is { } id ? [$"--cluster-id={id}"] : [];
+        return _settings.FormatFlags is [_, ..] flags
+            ? await run(["format", "--ignore-formatted", .. idFlags, .. flags], _output, stop)
+            : ExitCode.Ok;
     }
 
     /// <summary>
@@ -141,6 +154,7 @@ internal sealed class StartCommand
     {
         _output.OpenError();
         effective.OnlyJoins = _onlyJoins && !IsOnlyVoter(settings);
+        (effective.HasIdFromHost, effective.NewClusterId) = (settings.HasIdFromHost, settings.NewClusterId);
         var options = new NodeServerOptions
         {
             UsesOtelVariables = true,

@@ -40,11 +40,14 @@ internal sealed class StartSettings(
     /// the settings do not come from the KAFKA_ variables.
     /// </summary>
     public IReadOnlyList<string> FormatFlags =>
-        file is null && KafkaVariables.AreForNode(environment)
+        AreVariables
             && environment.TryGetValue("STORAGE_FORMAT_ARGS", out var flags)
             && flags.Split(' ', StringSplitOptions.RemoveEmptyEntries) is { Length: > 0 } given
                 ? [.. given, .. overrides.SelectMany(static one => new[] { "--override", one })]
                 : [];
+
+    /// <summary>Whether the settings come from the KAFKA_ variables.</summary>
+    public bool AreVariables => file is null && KafkaVariables.AreForNode(environment);
 
     internal string? FilePath => file;
 
