@@ -27,6 +27,7 @@ internal enum Need
     Kubernetes = 1 << 18,
     PythonGssapi = 1 << 19,
     Podman = 1 << 20,
+    LastRelease = 1 << 21,
     TestRunners = 1 << 25,
     Linters = 1 << 26,
 }

@@ -15,6 +15,9 @@ internal static class Needs
         Need.Mount => SmallFileSystem.Problem,
         Need.SeparateNetworks => SeparateNetworks.Problem,
         Need.OrdinaryUser => UnprivilegedUser.Problem,
+        Need.LastRelease => Environment.GetEnvironmentVariable(RoundTripTests.ReleasedProgram) is null
+            ? $"set {RoundTripTests.ReleasedProgram} to the last release, or run .ci/long round-trip"
+            : null,
         Need.Podman => PodmanImage.Problem,
         Need.OwnHostName => CanBeNamed() ? null : "needs root on Linux and the right to make UTS namespaces",
         Need.DescriptorLimit => OperatingSystem.IsWindows() ? "needs `ulimit -n`" : null,
