@@ -85,6 +85,7 @@ internal sealed class OffsetCheckpointFile
             _isChanged = _writeNumber == 0 || (_copyName is not null && copy?.WriteNumber != _writeNumber);
         }
         _isUnread = status is not (IoStatus.Ok or IoStatus.NotFound);
+        _isChanged |= _isUnread;
         return status;
     }
 
@@ -116,9 +117,6 @@ internal sealed class OffsetCheckpointFile
             _isChanged = true;
         }
     }
-
-    /// <summary>Lets the next <see cref="Write"/> replace the file, even if no offset changes.</summary>
-    public void Renew() => _isChanged = true;
 
     /// <summary>Sets the offset and writes the file durably. Returns false if the write failed.</summary>
     public EngineTask<bool> Save(TopicPartition partition, Offset offset)

@@ -13,7 +13,7 @@ namespace Testbed.Log;
 /// </summary>
 /// <remarks>
 /// Each truncation leaves one file of batches in the partition's directory, so the file goes with its topic.
-/// Its name is BASE_OFFSET-NEWEST_TIMESTAMP.dropped. It is deleted after a week, when retention or
+/// Its name is FIRST_OFFSET-NEWEST_TIMESTAMP.dropped. It is deleted after a week, when retention or
 /// DeleteRecords would have reached it, or when the disk needs the space.
 /// </remarks>
 internal sealed class DroppedRecords(IShard shard, PartitionLog log)
@@ -72,23 +72,23 @@ internal sealed class DroppedRecords(IShard shard, PartitionLog log)
         log.SegmentLock.End();
     }
 
-    private static (Offset BaseOffset, long NewestMs)? Parse(string name) =>
+    private static (Offset FirstOffset, long NewestMs)? Parse(string name) =>
         name.Split('-') is [var first, var second]
-        && LogFileNames.TryParse(first, "", out var baseOffset)
+        && LogFileNames.TryParse(first, "", out var firstOffset)
         && second.EndsWith(Suffix, StringComparison.Ordinal)
         && long.TryParse(second[..^Suffix.Length], CultureInfo.InvariantCulture, out var ms)
-            ? (baseOffset, ms)
+            ? (firstOffset, ms)
             : null;
 
     /// <summary>A tombstone cannot reach the file, so it counts as gone when a tombstone would be.</summary>
     private bool IsExpired(string name, long droppedMs)
     {
-        var (baseOffset, newestMs) = Parse(name)!.Value;
+        var (firstOffset, newestMs) = Parse(name)!.Value;
         var (settings, nowMs) = (log.Settings, shard.WallMs);
         return nowMs - droppedMs > KeptMsMax
             || (settings.IsCompacted && nowMs - droppedMs > settings.DeleteRetentionMs)
             || (settings is { IsDeleted: true, RetentionMs: >= 0 } && nowMs - newestMs > settings.RetentionMs)
-            || log.StartOffset > baseOffset
+            || log.StartOffset > firstOffset
             || log.LogDir.Room.IsFull;
     }
 
@@ -120,10 +120,10 @@ internal sealed class DroppedRecords(IShard shard, PartitionLog log)
     /// <summary>Returns the name for the file, or null if it has no batch.</summary>
     private async EngineTask<(IoStatus Status, string? Name)> Copy(Offset from, IFile file)
     {
-        var (baseOffset, newestMs, sizeBytes) = (Offset.None, -1L, 0L);
+        var (firstOffset, newestMs, sizeBytes) = (Offset.None, -1L, 0L);
         while (sizeBytes < FileBytesMax && log.IsUsable && from >= log.StartOffset && from < log.WrittenEnd
             && await log.ReadCopy(from, log.WrittenEnd, ReadBytes) is { } bytes
-            && WholeBatches(bytes) is [var first, ..] batches
+            && WholeBatches(bytes) is [_, ..] batches
             && log.LogDir.Room.TryTakeSpare(bytes.Length))
         {
             var wholeBytes = batches.Sum(static it => it.SizeBytes);
@@ -131,12 +131,12 @@ internal sealed class DroppedRecords(IShard shard, PartitionLog log)
             {
                 return (failed.Status, null);
             }
-            baseOffset = sizeBytes == 0 ? first.BaseOffset : baseOffset;
+            firstOffset = sizeBytes == 0 ? from : firstOffset;
             newestMs = long.Max(newestMs, batches.Max(static it => it.MaxTimestampMs));
             (from, sizeBytes) = (batches[^1].EndOffset, sizeBytes + wholeBytes);
         }
         var ending = $"-{(newestMs < 0 ? shard.WallMs : newestMs)}{Suffix}";
-        return (IoStatus.Ok, sizeBytes == 0 ? null : LogFileNames.OfSegment(baseOffset, ending));
+        return (IoStatus.Ok, sizeBytes == 0 ? null : LogFileNames.OfSegment(firstOffset, ending));
     }
 
     private static List<StoredBatch> WholeBatches(ReadOnlySpan<byte> bytes)

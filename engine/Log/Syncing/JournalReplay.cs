@@ -11,11 +11,13 @@ namespace Testbed.Log;
 /// </summary>
 /// <remarks>
 /// An operator or Kafka may have replaced a segment since the crash. An entry is therefore written only after
-/// the very batch that it followed, and never over another valid batch.
+/// the very batch that it followed, and never over another valid batch. That batch was durable, and a log
+/// empties the journal before it truncates. So a log's last segment that lacks it has lost synced records.
 /// </remarks>
 internal sealed class JournalReplay(IShard shard, LogDirectory directory)
 {
     private readonly IDisk _disk = directory.Disk;
+    private string? _shortSegment;    // one that lacks a batch which an entry follows
 
     /// <summary>
     /// Returns an error message, or null once the segments are synced and the journal is empty.
@@ -40,17 +42,7 @@ internal sealed class JournalReplay(IShard shard, LogDirectory directory)
             return null;
         }
         var contents = JournalContents.Of(bytes);
-        if (contents.LacksSynced || (headerProof.Before >= 0 && !contents.HasHeader))
-        {
-            shard.Trace.Mark("journal-damaged");
-            directory.Repairs.Add(
-                RepairKinds.File,
-                $"{SyncJournal.FileName} was damaged or missing, so other replicas must supply its records");
-            if (!await onDamaged())
-            {
-                return $"{_disk.Name} cannot be written; check the disk and its permissions";
-            }
-        }
+        var isDamaged = contents.LacksSynced || (headerProof.Before >= 0 && !contents.HasHeader);
         foreach (var entries in contents.Entries.GroupBy(static it => it.Path, StringComparer.Ordinal))
         {
             if (await Repeat(entries.Key, [.. entries]) is not (IoStatus.Ok or IoStatus.NotFound) and var why)
@@ -59,48 +51,62 @@ internal sealed class JournalReplay(IShard shard, LogDirectory directory)
                     + "its free space and its permissions";
             }
         }
+        if ((isDamaged ? SyncJournal.FileName : _shortSegment) is { } damaged)
+        {
+            shard.Trace.Mark("journal-damaged");
+            directory.Repairs.Add(
+                RepairKinds.File,
+                $"{damaged} was damaged or missing, so other replicas must supply its records");
+            if (!await onDamaged())
+            {
+                return $"{_disk.Name} cannot be written; check the disk and its permissions";
+            }
+        }
         return await EmptyJournal(headerProof) ? null : $"{name} cannot be emptied";
     }
 
     private async EngineTask<IoStatus> Repeat(string path, List<SyncJournalEntry> entries)
     {
         var opened = await _disk.Open(path, OpenMode.Existing);
-        if (opened.File is not { } segment)
+        var (status, hasPlace) = (opened.Status, opened.File is not null);
+        if (opened.File is { } segment)
         {
-            return opened.Status;
+            for (var i = 0; i < entries.Count && status == IoStatus.Ok; i++)
+            {
+                (status, var follows) = await Repeat(segment, entries[i]);
+                hasPlace &= follows;
+            }
+            status = status == IoStatus.Ok ? (await _disk.Sync(segment)).Status : status;
+            _disk.Close(segment);
         }
-        var status = IoStatus.Ok;
-        for (var i = 0; i < entries.Count && status == IoStatus.Ok; i++)
+        if (!hasPlace && await IsLastSegment(path))
         {
-            status = await Repeat(segment, entries[i]);
+            _shortSegment = path;
         }
-        status = status == IoStatus.Ok ? (await _disk.Sync(segment)).Status : status;
-        _disk.Close(segment);
         return status;
     }
 
-    private async EngineTask<IoStatus> Repeat(IFile segment, SyncJournalEntry entry)
+    /// <summary>The second value says whether the segment has the batch that the entry follows.</summary>
+    private async EngineTask<(IoStatus, bool)> Repeat(IFile segment, SyncJournalEntry entry)
     {
         var window = new FileWindow(shard, _disk, segment);
-        var isLost = await IsLost(window, entry);
+        var (position, previousBytes, previousCrc) = entry.Previous;
+        var follows = await window.Load(position - previousBytes, previousBytes)
+            && StoredBatch.Read(window.Span).Crc == previousCrc;
+        var isLost = follows && await IsLost(window, entry);
         window.Release();
         if (window.HasFailed || !isLost)
         {
-            return window.HasFailed ? IoStatus.Failed : IoStatus.Ok;
+            return (window.HasFailed ? IoStatus.Failed : IoStatus.Ok, follows);
         }
         shard.Trace.Mark("journal-entry-replayed");
-        return (await _disk.Write(segment, entry.Previous.EndBytes, [entry.Batches])).Status;
+        return ((await _disk.Write(segment, position, [entry.Batches])).Status, follows);
     }
 
-    /// <summary>Whether the segment lacks the entry's bytes, and is the file that they belong to.</summary>
+    /// <summary>Whether the segment lacks the entry's bytes, and has no other batch in their place.</summary>
     private static async EngineTask<bool> IsLost(FileWindow segment, SyncJournalEntry entry)
     {
-        var (position, previousBytes, previousCrc) = entry.Previous;
-        if (!await segment.Load(position - previousBytes, previousBytes)
-            || StoredBatch.Read(segment.Span).Crc != previousCrc)
-        {
-            return false;
-        }
+        var position = entry.Previous.EndBytes;
         if (await segment.Load(position, entry.Batches.Length)
             && segment.Span.SequenceEqual(entry.Batches.Span))
         {
@@ -112,6 +118,13 @@ internal sealed class JournalReplay(IShard shard, LogDirectory directory)
             && StoredBatch.Read(segment.Span).Crc != StoredBatch.Read(entry.Batches.Span).Crc;
         return !hasOther;
     }
+
+    /// <summary>Kafka may have deleted or compacted an earlier segment, or the whole partition.</summary>
+    private async EngineTask<bool> IsLastSegment(string path) =>
+        path.Split('/') is [var folder, var name]
+        && await _disk.List(folder) is { Status: IoStatus.Ok } listing
+        && !listing.Names.Any(it => LogFileNames.TryParseSegment(it, out _)
+            && string.CompareOrdinal(it, name) > 0);
 
     private async EngineTask<bool> EmptyJournal(IKeptNumber headerProof)
     {

@@ -77,7 +77,6 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
             {
                 shard.Trace.Mark("checkpoint-refused");
                 directory.Repairs.Add(RepairKinds.File, $"{file.Name} was damaged, and is written anew");
-                file.Renew();
             }
         }
         return null;
