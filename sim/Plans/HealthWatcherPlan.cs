@@ -16,6 +16,12 @@ internal sealed record HealthWatcherPlan : OperatorPlan
     /// <summary>Freezes the sick broker's process instead.</summary>
     public bool IsFrozen { get; init; }
 
+    /// <summary>Only slows the sick broker's disks, and slightly those of another broker.</summary>
+    public bool IsSlow { get; init; }
+
+    /// <summary>A second broker is sick at the same time, if the cluster can spare it.</summary>
+    public bool HasTwoSick { get; init; }
+
     /// <summary>A node that is down after the run, until the check has named it and its partitions.</summary>
     public int? StoppedNode { get; init; }
 
@@ -30,4 +36,7 @@ internal sealed record HealthWatcherPlan : OperatorPlan
 
     /// <summary>That node is stopped cleanly instead, and started again.</summary>
     public bool StopsAfterDamage { get; init; }
+
+    /// <summary>A broker of which single files are harmed at the end, while all nodes are down.</summary>
+    public int? HarmedNode { get; init; }
 }

@@ -1,6 +1,8 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Node.Quorum;
 
 namespace Testbed.Sim.Oracles;
@@ -45,11 +47,11 @@ public sealed class DamageLedger
         {
             _partitions.Add(partition);
         }
-        else if (kind == DamageKind.Unsynced)
+        else if (kind == DamageKind.Unsynced || path == SyncJournal.FileName)
         {
             _partitions.UnionWith(PartitionsOn(disk).Where(static it => it.Topic != MetadataQuorum.Topic));
         }
-        else if (!_unreliable.Contains(disk))
+        else if (!_unreliable.Contains(disk) && !IsOffsetCheckpoint(path))
         {
             _partitions.UnionWith(PartitionsOn(disk));
             _unreliable.Add(disk);
@@ -128,6 +130,10 @@ public sealed class DamageLedger
 
     private static IEnumerable<TopicPartition> PartitionsOn(SimDisk disk) =>
         disk.Tree.Root.Live.Keys.Select(DiskTree.PartitionOf).OfType<TopicPartition>();
+
+    /// <summary>These files have checksums, and those that a node needs have copies.</summary>
+    private static bool IsOffsetCheckpoint(string? path) =>
+        path?.EndsWith("-offset-checkpoint", StringComparison.Ordinal) == true;
 
     private bool IsIn(string topic) => _partitions.Any(partition => partition.Topic == topic);
 

@@ -141,7 +141,7 @@ internal static class ReplicationPromiseRows
             "StopsKeepPromises"),
         PromiseRow.Oracle(
             "V10", "A procedure does its work and ends, or stops with a true cause.", "ProceduresEnd"),
-        PromiseRow.Oracle("V11", "With one sick broker, writes resume within seconds.", "SicknessTrial"),
+        PromiseRow.Oracle("V11", "With sick brokers, writes resume within seconds.", "SicknessTrial"),
         PromiseRow.Oracle(
             "V12", "A scrub finds damage, and has it repaired if one good copy is left.", "RepairTrial"),
         PromiseRow.Oracle(
@@ -150,6 +150,10 @@ internal static class ReplicationPromiseRows
             "V14",
             "A restored cluster has the records and the metadata of its backup, or a node refuses to run.",
             "LiveRestoreDrill, ColdRestoreDrill"),
+        PromiseRow.Oracle(
+            "V15",
+            "After harm to any file, each acknowledged record is kept, or its loss is reported.",
+            "FileTrial"),
         PromiseRow.Oracle("E1", "Each error response has a cause.", "ErrorsHaveCauses, LeadersTakeRecords"),
         PromiseRow.Oracle(
             "E2", "Each closed connection and each timeout has a cause.", "ConnectionsStayOpen"),

@@ -36,6 +36,10 @@ internal sealed class LossesAreReported(World world, ILossScene scene)
             return;
         }
         var kept = trace.AgreedEnd(after.Leader);
+        if (after.Replicas.Any(id => trace.AgreedEnd(new NodeId(id)) < Offset.Min(kept, trace.Committed)))
+        {
+            world.Trace.Mark(after.Leader, "other-log-would-have-lost");
+        }
         var isForced = after.Loss is { Cause: not LossCause.Restart };
         if (kept >= trace.Committed)
         {

@@ -136,18 +136,28 @@ internal static class TopicDraw
         ]),
     };
 
-    /// <summary>A topic whose records are deleted by retention during the run.</summary>
-    private static TopicPlan Brief(Prng random, bool isCached) => new()
+    /// <summary>
+    /// A topic whose records are deleted by retention during the run. Each limit often works alone, because
+    /// the other would hide its mistakes.
+    /// </summary>
+    private static TopicPlan Brief(Prng random, bool isCached)
     {
-        Name = "brief",
-        Partitions = (int)random.Between(1, 2),
-        Configs = Configs(isCached, [
-            ("retention.ms", Text(random.Between(500, 6_000))),
-            ("segment.ms", Text(random.Between(100, 1_500))),
-            ("file.delete.delay.ms", Text(random.Between(0, 1_000))),
-            ("retention.bytes", Text(random.Chance(1, 2) ? random.Between(1_000, 30_000) : -1)),
-        ]),
-    };
+        const long HourMs = 3_600_000;
+        var (partitions, retentionMs) = ((int)random.Between(1, 2), random.Between(500, 6_000));
+        var (segmentMs, delayMs) = (random.Between(100, 1_500), random.Between(0, 1_000));
+        var sizeBytes = random.Chance(1, 2) ? random.Between(1_000, 30_000) : -1;
+        return new()
+        {
+            Name = "brief",
+            Partitions = partitions,
+            Configs = Configs(isCached, [
+                ("retention.ms", Text(sizeBytes > 0 && random.Chance(1, 2) ? HourMs : retentionMs)),
+                ("segment.ms", Text(segmentMs)),
+                ("file.delete.delay.ms", Text(delayMs)),
+                ("retention.bytes", Text(sizeBytes)),
+            ]),
+        };
+    }
 
     /// <summary>A topic that is deleted and recreated during the run.</summary>
     private static TopicPlan Passing(Prng random, bool isCached) => new()

@@ -17,6 +17,8 @@ internal static class HealthDraw
         new("store-rolled-back", 1_000), new("quorum-ended", 500),
         new("sickness-passed", 500), new("damage-repaired", 500), new("health-named-damage", 500),
         new("replica-copied-again", 1_000), new("metadata-healed", 500), new("object-damage-reported", 1_000),
+        new("two-sicknesses-passed", 1_000), new("harmed-file-survived", 500),
+        new("harmed-file-reported", 500),
     ];
 
     public static Plan AddTo(Plan plan, Prng random)
@@ -36,6 +38,9 @@ internal static class HealthDraw
             CrowdedNode = random.Chance(1, 3) ? random.Shuffled(plan.Nodes)[0].Id : null,
             DamagedMetadataNode = random.Chance(1, 2) ? random.Shuffled(plan.Nodes)[0].Id : null,
             StopsAfterDamage = random.Chance(1, 2),
+            IsSlow = random.Chance(1, 3),
+            HasTwoSick = random.Chance(1, 2),
+            HarmedNode = random.Chance(1, 2) ? Broker() : null,
         };
         return CanAsk(plan) ? plan with { Clients = [.. plan.Clients, watcher] } : plan;
 

@@ -304,7 +304,7 @@ internal static class PlanFeatures
         },
         new("health", OneIn: 2, HealthDraw.AddTo,
             "Adds a `health-watcher`, and at the end of the run often a node that could not restart, "
-            + "sick ones, and damage in a batch, an object or a metadata log.")
+            + "sick ones, and damage in a batch, an object, a metadata log or any other file.")
         {
             Marks = HealthDraw.Marks,
         },

@@ -12,7 +12,7 @@ internal static class PowerOutageDraw
     public static RequiredMark[] Marks =>
     [
         new("intact-log-elected", 500), new("whole-log-elected", 500), new("committed-records-lost", 500),
-        new("loss-accepted", 1_000),
+        new("loss-accepted", 1_000), new("other-log-would-have-lost", 500),
     ];
 
     /// <summary>

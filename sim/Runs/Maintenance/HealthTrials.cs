@@ -19,7 +19,8 @@ namespace Testbed.Sim.Runs;
 /// A health-watcher checks the health during the faults, and again when the cluster has recovered. If a
 /// disk's fault has stopped a task, it follows the advice once. This class then blocks the restart of one
 /// node, makes one broker sick, fills a disk, stops a node, and damages an object, a batch and a metadata
-/// log. Finally it replaces the object store with an outdated copy, or stops all separate controllers.
+/// log. Finally it harms single files, replaces the object store with an outdated copy, or stops all separate
+/// controllers.
 /// </remarks>
 internal sealed class HealthTrials
 {
@@ -57,7 +58,7 @@ internal sealed class HealthTrials
         }
         if (_plan.SickNode is { } sick && MayGoOn(sick))
         {
-            new SicknessTrial(_stage, _cluster, health.Client!, until).Run(sick, _plan.IsFrozen);
+            new SicknessTrial(_stage, _cluster, health.Client!, until).Run(sick, _plan);
             untilTrue(() => health.Begin(down: []));
         }
         if (_plan.CrowdedNode is { } crowded && MayGoOn(crowded))
@@ -82,6 +83,7 @@ internal sealed class HealthTrials
             {
                 untilTrue(() => health.BeginWithDamaged(damaged));
                 World.Trace.Mark(new NodeId(damaged), "health-named-damage");
+                TryHarmFiles();
                 return;
             }
             untilTrue(() => health.Begin(down: []));
@@ -91,6 +93,10 @@ internal sealed class HealthTrials
             new MetadataTrial(_cluster, health.Client!, until)
                 .Run(rotten, _plan.StopsAfterDamage ? () => Restart(rotten) : null);
             untilTrue(() => health.Begin(down: []));
+        }
+        if (TryHarmFiles())
+        {
+            return;
         }
         if (IsCopyOutdated())
         {
@@ -103,6 +109,16 @@ internal sealed class HealthTrials
 
         bool MayGoOn(int id) => _stage.Members.Contains(id) && health.Client is not null
             && World.Violation is null && World.Now < until;
+
+        bool TryHarmFiles()
+        {
+            if (_plan.HarmedNode is not { } harmed || !MayGoOn(harmed) || _stage.HasColdDrill)
+            {
+                return false;
+            }
+            new FileTrial(_stage, _cluster, until).Run(harmed);
+            return true;
+        }
     }
 
     private void Restart(int node)

@@ -92,6 +92,10 @@ internal sealed class MaintenanceStage
     public Instant TaskEndedAt =>
         _maintainers.Values.Select(static it => it.EndedAt).Aggregate(default(Instant), Instant.Max);
 
+    /// <summary>Whether the run ends with the restore of copies of the nodes' disks.</summary>
+    public bool HasColdDrill => _cluster.Plan.Clients.OfType<MaintainerPlan>()
+        .Any(static it => it.Tasks.Any(static task => task.StopsAll));
+
     public bool HasSeveralOperators => _maintainers.Count > 1;
 
     /// <summary>Starts the program of a client if it is an operator's. Returns false for any other.</summary>
@@ -145,8 +149,7 @@ internal sealed class MaintenanceStage
         {
             Judge("backup-restored", new LiveRestoreDrill(World, backup).Run());
         }
-        if (_cluster.Plan.Clients.OfType<MaintainerPlan>()
-            .Any(static it => it.Tasks.Any(task => task.StopsAll)))
+        if (HasColdDrill)
         {
             Judge("disks-restored", new ColdRestoreDrill(World).Run());
         }

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -9,15 +10,13 @@ using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Strict;
 using Testbed.Sim.Workloads;
-using Testbed.Wire;
-using Testbed.Wire.Messages;
-using Testbed.Wire.Records;
 
 namespace Testbed.Sim.Runs;
 
 /// <summary>
-/// Checks promise V11 in a recovered cluster. One broker is frozen, or its disks hang. A write with acks=all
-/// must then succeed in time, both in a partition that it leads and in one that it follows.
+/// Checks promise V11 in a recovered cluster. One or two brokers are frozen, or their disks hang. A write
+/// with acks=all must then succeed in time, both in a partition that they lead and in one that they follow.
+/// If their disks are only slow, they must leave those ISRs, also beside a broker that is slightly slow.
 /// </summary>
 /// <remarks>
 /// The limit is 5 s, or 12 s if that node was the active controller. Timeouts that the plan sets are added.
@@ -29,43 +28,88 @@ internal sealed class SicknessTrial(
     private const string Topic = "sickness";
     private const long BrokerMs = 5_000;
     private const long ControllerMs = 12_000;
+    private const long SlownessMs = 10_000;    // a broker judges its delays over three windows
+    private const long SlowMs = 300;
+    private const long SlightMs = 20;
     private const long PauseMs = 250;
     private const long TimeoutMs = 1_000;
 
-    private readonly Instant?[] _sentAt = new Instant?[2];    // of each partition's last acknowledged write
+    private Instant?[] _sentAt = [];    // of each partition's last acknowledged write
     private bool _isOver;
 
     private World World => cluster.World;
 
-    public void Run(int sick, bool isFrozen)
+    private IEnumerable<PartitionImage> Partitions => cluster.NewestMetadata.Topic(Topic)?.Partitions ?? [];
+
+    public void Run(int sick, HealthWatcherPlan plan)
     {
-        var (machine, voters) = (cluster.Machine(sick), stage.Stops.Voters());
         var active =
             cluster.NewestMetadata.Brokers.Where(static it => it.IsActive).Select(static it => it.Id.Value);
         if (!active.Contains(sick)
-            || active.Where(id => id != sick).ToList() is not [var second, var third, ..]
-            || (voters.Contains(sick) && voters.Count < 3) || !HasUsualSettings())
+            || active.Where(id => id != sick).ToList() is not [var second, var third, .. var rest]
+            || !CanSpare([sick]) || !HasUsualSettings())
         {
             return;
         }
-        client.Shard.Post(
-            new ClosureWork(() => _ = Write([[sick, second, third], [second, third, sick]])), 0);
+        int[] all = plan.HasTwoSick && rest is [.., var last] && CanSpare([sick, last])
+            ? [sick, last]
+            : [sick];
+        int[][] replicas = [.. all.SelectMany(id => (int[][])[[id, second, third], [second, third, id]])];
+        _sentAt = new Instant?[replicas.Length];
+        client.Shard.Post(new ClosureWork(() => _ = Write(replicas)), 0);
         if (AwaitWrites(World.Now.PlusMs(BrokerMs)))
         {
-            var limitMs = LimitMs(machine);
+            var limitMs = all.Max(id => LimitMs(cluster.Machine(id))) + (plan.IsSlow ? SlownessMs : 0);
             var end = World.Now.PlusMs(limitMs);
-            MakeSick(machine, isFrozen, end);
             World.Promises.Count(PromiseId);
-            if (!AwaitWrites(end) && end < until)
+            if ((plan.IsSlow ? TrySlow(all, third, end) : TryStalled(all, plan.IsFrozen, end)) is { } words
+                && end < until)
             {
-                var words = $"with one {(isFrozen ? "frozen" : "hung")} broker, writes stop for {limitMs} ms";
-                World.Fail(new BrokenPromise(PromiseId, words), machine.Node.Id);
+                World.Fail(new BrokenPromise(PromiseId, $"{words} for {limitMs} ms"), new NodeId(sick));
             }
             _isOver = true;
-            World.Trace.Mark(machine.Node.Id, "sickness-passed");
+            World.Trace.Mark(new NodeId(sick), all is [_] ? "sickness-passed" : "two-sicknesses-passed");
             World.RunUntil(Instant.Min(end, until));
         }
         _isOver = true;
+    }
+
+    /// <summary>Whether a quorum remains, and a replica of each partition that has several.</summary>
+    private bool CanSpare(int[] sick) =>
+        stage.Stops.Voters() is var voters && 2 * voters.Except(sick).Count() > voters.Count
+        && cluster.NewestMetadata.Topics.SelectMany(static it => it.Partitions)
+            .All(it => it.Replicas.Count == 1 || it.Replicas.Except(sick).Any());
+
+    /// <summary>Returns what has gone wrong, or null.</summary>
+    private string? TryStalled(int[] sick, bool isFrozen, Instant end)
+    {
+        foreach (var machine in sick.Select(cluster.Machine))
+        {
+            if (isFrozen)
+            {
+                machine.Node.Pause(end);
+            }
+            else
+            {
+                DelayDisks(machine, end.MsSince(World.Now), end);
+            }
+        }
+        return AwaitWrites(end)
+            ? null
+            : $"with broker {string.Join(" and ", sick)} {(isFrozen ? "frozen" : "hung")}, writes stop";
+    }
+
+    /// <summary>Returns what has gone wrong, or null.</summary>
+    private string? TrySlow(int[] sick, int neighbour, Instant end)
+    {
+        Array.ForEach(sick, id => DelayDisks(cluster.Machine(id), SlowMs, end));
+        if (sick is [_])
+        {
+            DelayDisks(cluster.Machine(neighbour), SlightMs, end);
+        }
+        return World.RunWhile(() => Partitions.Any(it => it.Isr.Any(sick.Contains)), Instant.Min(end, until))
+            ? null
+            : $"with slow disks on broker {string.Join(" and ", sick)}, writes wait for them";
     }
 
     private bool HasUsualSettings() => PlanPace.HasUsualDelays(cluster.Plan)
@@ -79,20 +123,15 @@ internal sealed class SicknessTrial(
         + cluster.Machines.Max(static it => it.Setting("broker.session.timeout.ms", 0))
         + (cluster.Machines.Max(static it => it.Setting("replica.lag.time.max.ms", 0)) * 3 / 2);
 
-    private void MakeSick(BrokerMachine machine, bool isFrozen, Instant end)
+    private void DelayDisks(BrokerMachine machine, long delayMs, Instant end)
     {
-        if (isFrozen)
-        {
-            machine.Node.Pause(end);
-            return;
-        }
         machine.DiskTroubles++;
         World.At(end, () => machine.DiskTroubles--);
         foreach (var disk in machine.Node.Disks)
         {
             var troubles = new DiskTroubles();
-            troubles.Add(
-                (in DiskRequest _) => new DiskFault(ExtraTicks: long.Max(0, end.Ticks - World.Now.Ticks)));
+            troubles.Add((in DiskRequest _) => new DiskFault(
+                ExtraTicks: long.Clamp(end.Ticks - World.Now.Ticks, 0, delayMs * Instant.TicksPerMs)));
             (disk.Faults, disk.StalledUntil) = (troubles, end);
         }
     }
@@ -112,36 +151,18 @@ internal sealed class SicknessTrial(
         await new Admin(client.Cluster).CreateTopics([topic], BrokerMs);
         while (!_isOver)
         {
-            foreach (var partition in cluster.NewestMetadata.Topic(Topic)?.Partitions ?? [])
+            foreach (var partition in Partitions.Where(static it => it.Leader != NodeId.None))
             {
-                if (partition.Leader != NodeId.None)
-                {
-                    _ = Send(partition);
-                }
+                _ = Send(cluster.NewestMetadata.Topic(Topic)!, partition);
             }
             await client.Shard.Delay(PauseMs);
         }
     }
 
-    private async EngineTask Send(PartitionImage partition)
+    private async EngineTask Send(TopicImage topic, PartitionImage partition)
     {
-        var (builder, sentAt) = (new RecordBatchBuilder(client.Shard.Buffers), World.Now);
-        builder.Begin(RecordBatchOptions.Default);
-        builder.Append(client.Shard.WallMs, "key"u8.ToArray(), "value"u8.ToArray());
-        var batch = builder.Build();
-        var records = RecordData.Copied(batch.Memory.ToArray());
-        batch.Release();
-        builder.Release();
-        var data = new ProduceRequestTopicProduceData
-        {
-            Name = Topic,
-            TopicId = cluster.NewestMetadata.Topic(Topic)!.Id,
-            PartitionData = [new() { Index = partition.Index, Records = records }],
-        };
-        var request = new ProduceRequest { Acks = -1, TimeoutMs = (int)TimeoutMs, TopicData = [data] };
-        var outcome =
-            await client.Cluster.Send<ProduceResponse>(partition.Leader, request, new(2 * TimeoutMs));
-        if (outcome.Response is { Responses: [{ PartitionResponses: [{ ErrorCode: ErrorCode.None }] }] })
+        var sentAt = World.Now;
+        if (await TrialWrites.Send(client, topic, partition.Leader, [partition.Index], TimeoutMs))
         {
             _sentAt[partition.Index] = sentAt;
         }

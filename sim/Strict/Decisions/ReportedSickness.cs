@@ -43,6 +43,9 @@ internal sealed class ReportedSickness
             step.Require(
                 2 * demoted.Count <= step.After.Brokers.Count(static it => it.IsActive),
                 "at most half of the brokers may be demoted");
+            step.Require(
+                step.Before.PartitionsOn([new NodeId(id)]).Any(static it => it.Partition.Replicas.Count > 1),
+                $"broker {id} is demoted, although it has nothing to hand over");
             var waitMs = _relapsing.Add(id) ? WaitMsMin : 2 * WaitMsMin;
             _demotions[id] = (step.After.Broker(new NodeId(id))!.Epoch, step.Now.PlusMs(waitMs));
         }

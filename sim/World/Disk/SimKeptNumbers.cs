@@ -1,6 +1,8 @@
 using System;
+using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using Testbed.Foundation;
 
 namespace Testbed.Sim;
@@ -11,6 +13,9 @@ namespace Testbed.Sim;
 /// </summary>
 internal sealed class SimKeptNumbers
 {
+    private const int RowBytes = 512;
+    private const int NameBytes = RowBytes - (2 * sizeof(long));
+
     private readonly SortedDictionary<string, (long Number, long Synced)> _live = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, (long Number, long Synced)> _durable =
         new(StringComparer.Ordinal);
@@ -47,6 +52,33 @@ internal sealed class SimKeptNumbers
         _live.Clear();
         _durable.Clear();
         _unsynced.Clear();
+    }
+
+    /// <summary>Returns the numbers as a real node's file has them, so that a fault can harm it.</summary>
+    public byte[] Bytes()
+    {
+        var bytes = new byte[_live.Count * RowBytes];
+        foreach (var (index, (name, (number, synced))) in _live.Index())
+        {
+            var row = bytes.AsSpan(index * RowBytes, RowBytes);
+            BinaryPrimitives.WriteInt64LittleEndian(row, number);
+            Encoding.UTF8.GetBytes(name, row[sizeof(long)..]);
+            BinaryPrimitives.WriteInt64LittleEndian(row[^sizeof(long)..], synced);
+        }
+        return bytes;
+    }
+
+    /// <summary>Durably replaces all numbers with the whole rows of such a file.</summary>
+    public void Replace(byte[] bytes)
+    {
+        Clear();
+        foreach (var row in bytes.Chunk(RowBytes).Where(static it => it.Length == RowBytes))
+        {
+            var name = Encoding.UTF8.GetString(row.AsSpan(sizeof(long), NameBytes).TrimEnd((byte)0));
+            var synced = BinaryPrimitives.ReadInt64LittleEndian(row.AsSpan(^sizeof(long)));
+            _live.TryAdd(name, (BinaryPrimitives.ReadInt64LittleEndian(row), synced));
+        }
+        WriteBack();
     }
 
     private static void Copy(

@@ -3,6 +3,8 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Maintenance.Health;
+using Testbed.Maintenance.Queries;
 using Testbed.Node.Settings;
 using Testbed.Sim;
 using Testbed.Tests.Engine.Node;
@@ -214,6 +216,13 @@ internal sealed class ClusterBench
     /// <summary>Has the preferred leader lead again; does not wait for it.</summary>
     public void ElectPreferred(RawClient via, TopicPartition partition) =>
         via.Send(Election(partition, isUnclean: false), 2, 0);
+
+    /// <summary>Checks twice, because a first check may only find that its connections have ended.</summary>
+    public HealthCheck Health()
+    {
+        Run(() => HealthCheck.Run(new ClusterQueries(Cluster)));
+        return Run(() => HealthCheck.Run(new ClusterQueries(Cluster)));
+    }
 
     /// <summary>Has any replica lead where none does, whatever is lost by that.</summary>
     public ErrorCode ElectUncleanly(TopicPartition partition) =>

@@ -56,7 +56,8 @@ public sealed class PowerCutTests
 
         Start(replicas[..2]);
         Assert.Equal(NodeId.None, Image.Leader);
-        Assert.Contains(Problems(), static it => it.Fix.Contains("leader-election --election-type unclean"));
+        Assert.Contains(
+            _bench.Health().Problems, static it => it.Fix.Contains("leader-election --election-type unclean"));
 
         Start(replicas[2..]);
         Assert.Equal(Count, End);
@@ -263,16 +264,9 @@ public sealed class PowerCutTests
 
     private SimDisk DiskOf(NodeId id) => _bench.World.Node(id).Disks[0];
 
-    /// <summary>The first check only finds that its connections have ended with the power.</summary>
-    private List<ClusterProblem> Problems()
-    {
-        _bench.Run(() => HealthCheck.Run(new ClusterQueries(_bench.Cluster)));
-        return _bench.Run(() => HealthCheck.Run(new ClusterQueries(_bench.Cluster))).Problems;
-    }
-
     private List<string> Losses()
     {
-        var problems = Problems();
+        var problems = _bench.Health().Problems;
         Assert.DoesNotContain(problems, static it => it.IsUnknown);
         return [.. problems.Where(static it => it.Kind == NodeTrouble.PossibleLoss).Select(it => it.Words)];
     }

@@ -4,9 +4,8 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Log;
-using Testbed.Maintenance.Health;
-using Testbed.Maintenance.Queries;
 using Testbed.Sim;
+using Testbed.Sim.Faults;
 using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
@@ -38,7 +37,7 @@ internal sealed class BusyCluster
         Bench.DeleteBelow(Harmed, First, DeletedCount - 1);
         Bench.World.RunForMs(4_000);
         Write(RecordCount / 3);
-        OlderFiles = Disk.Snapshot();
+        OlderFiles = NodeFile.AllOn(Disk).ToDictionary(static it => it.Path, static it => it.Bytes!);
         Bench.DeleteBelow(Harmed, First, DeletedCount);
         Write(RecordCount / 3);
     }
@@ -52,7 +51,7 @@ internal sealed class BusyCluster
     public SimDisk Disk => Bench.World.Node(Harmed).Disks[0];
 
     /// <summary>The files of the harmed node as they were before the last writes.</summary>
-    public SortedDictionary<string, byte[]> OlderFiles { get; }
+    public Dictionary<string, byte[]> OlderFiles { get; }
 
     /// <summary>After a power cut, the segments have only what was synced in them.</summary>
     public void Stop(bool isPowerCut)
@@ -112,13 +111,6 @@ internal sealed class BusyCluster
                || log.StartOffset.Value != (index == 0 ? DeletedCount : 0)
            select $"node {id} has {log?.StartOffset} to {log?.EndOffset} of {index} {log?.OfflineReason}",
     ];
-
-    /// <summary>The first check only finds that its connections have ended with the nodes.</summary>
-    public HealthCheck Health()
-    {
-        Bench.Run(() => HealthCheck.Run(new ClusterQueries(Bench.Cluster)));
-        return Bench.Run(() => HealthCheck.Run(new ClusterQueries(Bench.Cluster)));
-    }
 
     /// <summary>Each round gives all partitions one record, so that they share a sync.</summary>
     private void Write(int roundCount)

@@ -4,7 +4,6 @@ using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Maintenance.Health;
-using Testbed.Maintenance.Queries;
 using Testbed.Node.Serving;
 using Testbed.Sim;
 using Testbed.Wire;
@@ -95,11 +94,6 @@ public sealed class DroppedRecordsTests
         _bench.Until(() => Files is [], 120_000);
     }
 
-    /// <summary>The first check only finds that its connections have ended with the nodes.</summary>
-    private List<ClusterProblem> Reports()
-    {
-        _bench.Run(() => HealthCheck.Run(new ClusterQueries(_bench.Cluster)));
-        var check = _bench.Run(() => HealthCheck.Run(new ClusterQueries(_bench.Cluster)));
-        return [.. check.Warnings.Where(static it => it.Kind == NodeTrouble.RecordsTruncated)];
-    }
+    private List<ClusterProblem> Reports() =>
+        [.. _bench.Health().Warnings.Where(static it => it.Kind == NodeTrouble.RecordsTruncated)];
 }

@@ -4,6 +4,7 @@ using System.Text;
 using Testbed.Log;
 using Testbed.Node.Serving;
 using Testbed.Sim;
+using Testbed.Sim.Faults;
 using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
@@ -27,7 +28,7 @@ public sealed class SmallFileTests
         cluster.Start();
 
         Assert.Empty(cluster.Differences(cluster.Bench.Ids));
-        var health = cluster.Health();
+        var health = cluster.Bench.Health();
         Assert.Empty(health.Problems);
         Assert.Contains(Starts, Assert.Single(health.Warnings).Words, StringComparison.Ordinal);
     }
@@ -43,7 +44,7 @@ public sealed class SmallFileTests
 
         var log = cluster.Bench.Node(BusyCluster.Harmed).Partitions.Find(BusyCluster.Topic, 0)!.Log;
         Assert.Equal(3, log.StartOffset.Value);
-        Assert.Empty(cluster.Health().Warnings);
+        Assert.Empty(cluster.Bench.Health().Warnings);
     }
 
     [Theory]
@@ -67,7 +68,21 @@ public sealed class SmallFileTests
         Assert.NotEmpty(cluster.Differences(bench.Ids));
         var image = bench.Node(BusyCluster.Harmed).Metadata.Image.Topic(BusyCluster.Topic)!;
         Assert.All(image.Partitions, static it => Assert.NotNull(it.Loss));
-        Assert.Contains(cluster.Health().Problems, static it => it.Kind == NodeTrouble.PossibleLoss);
+        Assert.Contains(cluster.Bench.Health().Problems, static it => it.Kind == NodeTrouble.PossibleLoss);
+    }
+
+    [Fact]
+    public void A_lone_replica_reports_a_last_segment_that_has_gone_from_under_the_journal()
+    {
+        var cluster = new BusyCluster(nodeCount: 1);
+        cluster.Stop(isPowerCut: true);
+        cluster.Disk.Kept.Replace([]);
+        cluster.Harm(NodeFile.AllOn(cluster.Disk).Last(static it => it.Kind == "t-/.log").Path, []);
+
+        cluster.Start();
+
+        Assert.NotEmpty(cluster.Differences(cluster.Bench.Ids));
+        Assert.Contains(cluster.Bench.Health().Problems, static it => it.Kind == NodeTrouble.PossibleLoss);
     }
 
     [Fact]
@@ -79,7 +94,7 @@ public sealed class SmallFileTests
         cluster.Start();
 
         Assert.Empty(cluster.Differences(cluster.Bench.Ids));
-        var health = cluster.Health();
+        var health = cluster.Bench.Health();
         Assert.Empty(health.Problems.Concat(health.Warnings));
     }
 }
