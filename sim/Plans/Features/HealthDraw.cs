@@ -31,16 +31,16 @@ internal static class HealthDraw
         }
         watcher = watcher with
         {
-            SickNode = random.Chance(1, 2) ? Broker() : null,
+            SickNode = random.Chance(2, 3) ? Broker() : null,
             IsFrozen = random.Chance(1, 2),
             DamagedNode = random.Chance(2, 3) ? Broker() : null,
             StoppedNode = random.Chance(1, 2) ? random.Shuffled(plan.Nodes)[0].Id : null,
             CrowdedNode = random.Chance(1, 3) ? random.Shuffled(plan.Nodes)[0].Id : null,
             DamagedMetadataNode = random.Chance(1, 2) ? random.Shuffled(plan.Nodes)[0].Id : null,
             StopsAfterDamage = random.Chance(1, 2),
-            IsSlow = random.Chance(1, 3),
+            IsSlow = random.Chance(1, 2),
             HasTwoSick = random.Chance(1, 2),
-            HarmedNode = random.Chance(1, 2) ? Broker() : null,
+            HarmedNode = random.Chance(2, 3) ? Broker() : null,
         };
         return CanAsk(plan) ? plan with { Clients = [.. plan.Clients, watcher] } : plan;
 

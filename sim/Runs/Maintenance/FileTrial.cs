@@ -30,7 +30,7 @@ internal sealed class FileTrial(MaintenanceStage stage, Cluster cluster, Instant
 {
     public const string PromiseId = "V15";
 
-    private const int RoundsMax = 3;
+    private const int RoundsMax = 6;
     private const int PartitionCount = 6;
     private const int EarlyCount = 3;     // the records of each partition when the older files are copied
     private const int RecordCount = 7;

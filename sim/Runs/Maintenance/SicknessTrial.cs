@@ -30,7 +30,7 @@ internal sealed class SicknessTrial(
     private const long ControllerMs = 12_000;
     private const long SlownessMs = 10_000;    // a broker judges its delays over three windows
     private const long SlowMs = 300;
-    private const long SlightMs = 20;
+    private const long SlightMs = 40;
     private const long PauseMs = 250;
     private const long TimeoutMs = 1_000;
 
@@ -45,6 +45,7 @@ internal sealed class SicknessTrial(
     {
         var active =
             cluster.NewestMetadata.Brokers.Where(static it => it.IsActive).Select(static it => it.Id.Value);
+        StallIdleBroker(active);
         if (!active.Contains(sick)
             || active.Where(id => id != sick).ToList() is not [var second, var third, .. var rest]
             || !CanSpare([sick]) || !HasUsualSettings())
@@ -72,6 +73,22 @@ internal sealed class SicknessTrial(
             World.RunUntil(Instant.Min(end, until));
         }
         _isOver = true;
+    }
+
+    /// <summary>
+    /// A broker that shares no partition has nothing to hand over, so <see cref="ReportedSickness"/> forbids
+    /// its demotion.
+    /// </summary>
+    private void StallIdleBroker(IEnumerable<int> active)
+    {
+        var sharing = cluster.NewestMetadata.Topics.SelectMany(static it => it.Partitions)
+            .Where(static it => it.Replicas.Count > 1).SelectMany(static it => it.Replicas);
+        if (active.Except(sharing).Where(id => CanSpare([id])).ToList() is [var idle, ..])
+        {
+            var end = World.Now.PlusMs(BrokerMs);
+            DelayDisks(cluster.Machine(idle), BrokerMs, end);
+            World.RunUntil(Instant.Min(end.PlusMs(BrokerMs), until));
+        }
     }
 
     /// <summary>Whether a quorum remains, and a replica of each partition that has several.</summary>

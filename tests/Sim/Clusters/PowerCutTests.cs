@@ -57,7 +57,8 @@ public sealed class PowerCutTests
         Start(replicas[..2]);
         Assert.Equal(NodeId.None, Image.Leader);
         Assert.Contains(
-            _bench.Health().Problems, static it => it.Fix.Contains("leader-election --election-type unclean"));
+            _bench.Health().Problems,
+            static it => it.Fix.Contains("leader-election --election-type unclean"));
 
         Start(replicas[2..]);
         Assert.Equal(Count, End);
