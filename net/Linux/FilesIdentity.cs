@@ -32,12 +32,17 @@ internal static class FilesIdentity
             : "";
 
     /// <summary>Returns the id, or an empty string if the status of the files is unavailable.</summary>
+    /// <remarks>
+    /// The part before the first dash also serves alone. It needs the creation time, because a copy that
+    /// replaces a deleted directory often gets the same inodes.
+    /// </remarks>
     public static string Of(string directory) =>
         LinuxFiles.StatusOf(Path.Combine(directory, MetaProperties.FileName), Wanted) is { } file
         && LinuxFiles.StatusOf(Path.Combine(directory, KeptNumbers.FileName), Wanted) is { } numbers
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"{file.Inode}-{file.Changed.Seconds}.{file.Changed.Nanoseconds}-{numbers.Inode}"
+                $"{file.Inode}+{file.Created.Seconds}.{file.Created.Nanoseconds}"
+                    + $"-{file.Changed.Seconds}.{file.Changed.Nanoseconds}-{numbers.Inode}"
                     + $"-{numbers.Created.Seconds}.{numbers.Created.Nanoseconds}")
             : "";
 }

@@ -49,6 +49,16 @@ public sealed class FilesIdentityTests : IDisposable
         Assert.NotEqual(before, await FilesId());
     }
 
+    /// <summary>On ext4 the copy gets the inodes of the deleted files.</summary>
+    [Fact]
+    public async Task A_copy_in_place_of_deleted_files_does_not_look_like_a_power_cut()
+    {
+        await Task.Delay(20);
+        var before = await FilesId();
+        await Run("tar cf copy.tar data && rm -r data && tar xf copy.tar");
+        Assert.NotEqual(before.Split('-')[0], (await FilesId()).Split('-')[0]);
+    }
+
     /// <summary>As rsync does, which leaves alone what seems to be the same.</summary>
     [Fact]
     public async Task Replaced_numbers_change_the_name()

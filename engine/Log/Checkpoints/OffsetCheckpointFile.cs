@@ -69,7 +69,11 @@ internal sealed class OffsetCheckpointFile
     public async EngineTask<IoStatus> Read()
     {
         var (status, stored) = await Read(_name);
-        var copy = _copyName is null ? null : (await Read(_copyName)).Stored;
+        var (copyStatus, copy) = _copyName is null ? (IoStatus.NotFound, null) : await Read(_copyName);
+        if (status == IoStatus.NotFound && copyStatus is not (IoStatus.Ok or IoStatus.NotFound))
+        {
+            status = copyStatus;
+        }
         if (stored is { WriteNumber: null })
         {
             // Kafka has written the file, so the copy is outdated.
@@ -169,7 +173,7 @@ internal sealed class OffsetCheckpointFile
         {
             status = (await Disk.SyncDirectory("")).Status;
         }
-        if (status != IoStatus.Ok || text is "")
+        if (status != IoStatus.Ok || (text is "" && name == _name))
         {
             return (status == IoStatus.Ok ? IoStatus.NotFound : status, null);    // Kafka creates them empty
         }

@@ -61,7 +61,8 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
         if (status is not (IoStatus.Ok or IoStatus.NotFound))
         {
             return $"{directory.Disk.Name}/{OffsetCheckpoint.LogStartFile} cannot be used "
-                + $"({status}); check the disk and repair it. Without it, deleted records may reappear";
+                + $"({status}), nor can its copy; check the disk and repair it. If you delete both files, "
+                + "deleted records may reappear";
         }
         status = await directory.CopiedGaps.Read();
         if (status is not (IoStatus.Ok or IoStatus.NotFound))

@@ -16,8 +16,8 @@ namespace Testbed.Node.Metadata;
 /// backup changes an id, so the shutdown counts as unclean.
 /// </summary>
 /// <remarks>
-/// The id of the files consists of the inode and ctime of meta.properties, and the inode and creation time of
-/// .kept-numbers. It changes when cp -a, rsync or a Btrfs snapshot replaces the files.
+/// The id of the files consists of the inodes and creation times of meta.properties and .kept-numbers, and
+/// the ctime of the former. It changes when cp -a, rsync or a Btrfs snapshot replaces the files.
 /// </remarks>
 internal static class IncarnationFile
 {

@@ -109,10 +109,10 @@ internal sealed class DurabilityEvidence(
         var hasAll = isClean || await IncarnationFile.Last(node.Shard, [directory]) >= 0;
         var earlier = stored?.Incarnations ?? [];
         var next = new DurabilityFile(
-            stored?.Files ?? files,
+            stored is null || stored.IsOf(files) ? files : stored.Files,
             [.. earlier.Take(1), .. earlier.Skip(1).TakeLast(StartsMax), incarnation],
             isClean ? [] : stored?.Unsynced ?? []);
-        if (hasAll || stored?.Files == files)
+        if (hasAll || stored?.IsOf(files) == true)
         {
             _kept.Add(new()
             {

@@ -43,6 +43,9 @@ internal sealed record DurabilityFile(string Files, List<Uuid> Incarnations, Lis
     public static async EngineTask<string> FilesOf(IDisk disk) =>
         (await disk.FilesId()).Split('-')[0].Replace(' ', '_');
 
+    /// <summary>Release 7 has stored the id without the creation time after its plus sign.</summary>
+    public bool IsOf(string files) => Files == files || Files == files.Split('+')[0];
+
     public async EngineTask<bool> Write(IDisk disk)
     {
         var text = $"files {Files}\nincarnations{Words(Incarnations)}\nunsynced{Words(Unsynced)}";

@@ -34,6 +34,19 @@ public sealed class SmallFileTests
     }
 
     [Fact]
+    public void A_node_does_not_start_if_the_log_start_offsets_and_their_copy_are_emptied()
+    {
+        var cluster = new BusyCluster(nodeCount: 1);
+        cluster.Stop(isPowerCut: false);
+        cluster.Harm(Starts, []);
+        cluster.Harm(Starts + OffsetCheckpointFile.CopySuffix, []);
+
+        cluster.Start();
+
+        Assert.Contains(Starts, Assert.Single(cluster.Bench.Refusals!), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_log_start_offset_that_Kafka_has_written_counts_more_than_the_copy()
     {
         var cluster = new BusyCluster(nodeCount: 1);
