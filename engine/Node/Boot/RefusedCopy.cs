@@ -50,8 +50,8 @@ internal sealed class RefusedCopy(
     public void OnNewer(NodeId controller) => _ = End(
         $"these directories have committed metadata that controller {controller} lacks: {Folders}. If the "
         + "cluster was restored, this node was left out or has got a later backup: restore it from the "
-        + "backup of the others, or empty its directories. If not, stop all nodes and check the disks of the "
-        + "controllers, because a majority of them has lost records");
+        + "backup of the others, or empty its directories if they have its partitions. If not, stop all "
+        + "nodes and check the controllers' metadata logs, because a majority of them has lost records");
 
     /// <summary>This node's own controller has its metadata from a peer.</summary>
     private string Other(NodeId controller) => controller == quorum.Self.Node || controller == NodeId.None

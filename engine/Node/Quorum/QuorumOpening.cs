@@ -89,7 +89,9 @@ internal sealed class QuorumOpening
         var (status, saved) = await log.ReadState();
         if (log.Problem is null && saved is null && status != IoStatus.NotFound)
         {
-            return (null, $"{QuorumStateText.FileName} cannot be read, so earlier votes are unknown");
+            return (null, $"{QuorumStateText.FileName} cannot be read, so earlier votes are unknown. You may "
+                + "delete it if this is the only controller, or while the others have a leader. Otherwise it "
+                + "must be put back");
         }
         if (log.Problem is null && log.Start > newest.End)
         {

@@ -106,6 +106,12 @@ internal sealed class StartCommand
 
     private async Task<int> PrepareNew(NodeSettings settings, CommandRunner run, CancellationToken stop)
     {
+        if (_settings.AreVariables)
+        {
+            var text = $"no cluster is stored in {string.Join(", ", settings.AllDirectories)}, so this node "
+                + "starts empty. If it has run before, its volume is missing";
+            _log.CreateLogger("node").Say(LogLevel.Information, "starts-empty", text);
+        }
         if (settings.HasIdFromHost)
         {
             settings.NewClusterId = await NewClusterId.Find(settings, _log.CreateLogger("cluster"), stop);
@@ -126,7 +132,7 @@ internal sealed class StartCommand
             var directories = string.Join(", ", settings.AllDirectories.Select(Path.GetFullPath));
             throw new CommandException(
                 $"log.dirs: no cluster is stored in {directories}. If this node has run before, check the "
-                    + "path and the mount. "
+                    + "path and the mount, and that meta.properties is there. "
                     + (settings.IsOwnBootstrap
                         ? "If its disk was replaced and the cluster has other controllers, add them to "
                             + "controller.quorum.bootstrap.servers, and do not format. "

@@ -181,7 +181,7 @@ internal sealed class ConsoleLog(NodeLog log) : ITraceListener
                 + "failed, keep that file and check the disk.",
             LogOpened { DroppedBytes: > 0 } log => $"{Name(log.Partition)} ended in {log.DroppedBytes} bytes "
                 + $"that were not completely written; they were truncated, and offset {log.EndOffset} is "
-                + "next. That is usual after a crash; nothing needs to be done.",
+                + "next. That is usual after a crash. `testbed health` tells if records may be lost.",
             StrayPartition stray => $"{stray.LogDirectory}/{stray.Directory} was set aside, because the "
                 + "metadata has no such replica here. That is usual if the topic was deleted or reassigned "
                 + "while this broker was down. Otherwise keep it, and check the controllers' directories.",

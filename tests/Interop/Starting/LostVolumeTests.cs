@@ -25,6 +25,7 @@ public sealed class LostVolumeTests
 
         Assert.NotEqual(oldId, controller.ClusterId);
         Assert.Equal(controller.ClusterId, broker.ClusterId);
+        Assert.Contains("this node starts empty", controller.Log);
         Assert.DoesNotContain("could not rejoin", broker.Log);
     }
 

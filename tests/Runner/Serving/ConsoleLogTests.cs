@@ -94,7 +94,8 @@ public sealed class ConsoleLogTests
     {
         Assert.Equal(
             "warning: partition 2 of 'orders' ended in 5 bytes that were not completely written; they were "
-                + "truncated, and offset 9 is next. That is usual after a crash; nothing needs to be done.\n",
+                + "truncated, and offset 9 is next. That is usual after a crash. `testbed health` tells if "
+                + "records may be lost.\n",
             Told(new LogOpened(Partition, new Offset(0), new Offset(9), 5)));
         Assert.Equal("", Told(new LogOpened(Partition, new Offset(0), new Offset(9), 0)));
         Assert.Equal("", Told(new LogWritten(Partition, new Offset(9), true)));

@@ -109,8 +109,8 @@ internal sealed record NodeTrouble(string Kind, string Subject, string Words, st
             $"{partition.Name}",
             $"the replica {partition.Name} has truncated records that may have been acknowledged, and keeps "
                 + $"them in {file}",
-            "Print them on that broker, and send again what is missing: testbed log dump --records "
-                + $"{partition.Log.Disk.Name}/{partition.Log.Directory}/{file}");
+            $"Print them with `testbed log dump --records {partition.Log.Disk.Name}/"
+                + $"{partition.Log.Directory}/{file}` on that broker, and send again what is missing");
 
     /// <summary>Returns the followers that cannot catch up before their disks have room.</summary>
     public static IEnumerable<NodeTrouble> OfFullFollowers(IEnumerable<Partition> partitions) => partitions

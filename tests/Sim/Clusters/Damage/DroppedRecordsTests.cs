@@ -62,7 +62,7 @@ public sealed class DroppedRecordsTests
 
         var file = Assert.Single(Files);
         Assert.Equal(_dropped, Disk.Contents(file));
-        Assert.EndsWith($"testbed log dump --records data/{file}", Assert.Single(Reports()).Fix);
+        Assert.Contains($"`testbed log dump --records data/{file}`", Assert.Single(Reports()).Fix);
     }
 
     [Fact]
