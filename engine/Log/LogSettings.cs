@@ -104,5 +104,17 @@ internal sealed record LogSettings(int SegmentBytes, int IndexIntervalBytes, boo
         || FlushMessages < other.FlushMessages
         || FlushMs < other.FlushMs;
 
+    /// <summary>Whether retention could delete a record that it keeps with the other settings.</summary>
+    internal bool RetainsLessThan(LogSettings other) => (other.IsTiered && !IsTiered)
+        || (IsDeleted && (IsLower(RetentionMs, other.IsDeleted ? other.RetentionMs : -1)
+            || IsLower(RetentionBytes, other.IsDeleted ? other.RetentionBytes : -1)
+            || (RetentionMs >= 0 && other.KeepsRecentWrites && !KeepsRecentWrites)));
+
+    /// <summary>Whether compaction could delete a record that it keeps with the other settings.</summary>
+    internal bool CompactsMoreThan(LogSettings other) => IsCompacted && (!other.IsCompacted
+        || MinCompactionLagMs < other.MinCompactionLagMs || DeleteRetentionMs < other.DeleteRetentionMs);
+
+    private static bool IsLower(long limit, long other) => limit >= 0 && (other < 0 || limit < other);
+
     public static LogSettings Default { get; } = new(1 << 30, 4096, false);
 }

@@ -150,7 +150,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
     private long LeftMs(Instant deadline) => Math.Max(1, deadline.MsSince(cluster.Shard.Now));
 
     /// <summary>Returns the broker that must receive the request, or null if any broker can.</summary>
-    private static NodeId? BrokerOf(ConfigResourceKind kind, string name) =>
+    public static NodeId? BrokerOf(ConfigResourceKind kind, string name) =>
         kind is ConfigResourceKind.Broker or ConfigResourceKind.BrokerLogger
             && int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
             ? new NodeId(id)

@@ -25,9 +25,23 @@ internal sealed class LogRetention(IShard shard, PartitionLog log)
     /// <inheritdoc cref="LocalTier.LacksRoom"/>
     public Func<bool>? LacksRoom { get; init; }
 
+    /// <summary>Settings that <see cref="Preview"/> uses in place of the log's own.</summary>
+    public LogSettings? Assumed { get; init; }
+
+    /// <summary>Returns the start offset that a run would leave; null for an offline log.</summary>
+    public async EngineTask<Offset?> Preview(Offset highWatermark, long nowMs)
+    {
+        await log.SegmentLock.Take();
+        Offset? start =
+            log.IsUsable && _store.HasActive ? (await Decide(highWatermark, nowMs)).NewStart : null;
+        log.SegmentLock.End();
+        return start;
+    }
+
     /// <summary>Returns the number of deleted segments. A disk failure takes the log offline.</summary>
     public async EngineTask<int> Run(Offset highWatermark, long nowMs)
     {
+        Invariant.Assert(Assumed is null);
         await log.SegmentLock.Take();
         var count = log.IsUsable && _store.HasActive ? await Delete(highWatermark, nowMs) : 0;
         log.SegmentLock.End();
@@ -116,9 +130,10 @@ internal sealed class LogRetention(IShard shard, PartitionLog log)
     /// <summary>The replicas of a tiered log delete only below the start that their leader sets.</summary>
     private RetentionRule RuleOf(Offset highWatermark, long nowMs)
     {
-        var rule = RetentionRule.Of(log, highWatermark, nowMs, IsLocal);
+        var settings = Assumed ?? log.Settings;
+        var rule = RetentionRule.Of(log, settings, highWatermark, nowMs, IsLocal);
         rule = LacksRoom?.Invoke() == true ? rule with { RetentionBytes = 0 } : rule;
-        return log.Settings.IsTiered == IsLocal ? rule : rule with { DeletesByPolicy = false };
+        return settings.IsTiered == IsLocal ? rule : rule with { DeletesByPolicy = false };
     }
 
     private async EngineTask<IoStatus> DeleteOldest()

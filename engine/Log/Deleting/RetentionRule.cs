@@ -32,15 +32,16 @@ internal readonly record struct RetentionRule
     internal bool DeletesEmptiedActive { get; init; }
 
     /// <summary>Returns the limits of the whole log, or those of the local part of a tiered log.</summary>
-    internal static RetentionRule Of(PartitionLog log, Offset committed, long nowMs, bool isLocal) => new()
+    internal static RetentionRule Of(
+        PartitionLog log, LogSettings settings, Offset committed, long nowMs, bool isLocal) => new()
     {
-        DeletesByPolicy = isLocal || log.Settings.IsDeleted,
-        RetentionMs = isLocal ? log.Settings.LocalRetentionMs : log.Settings.RetentionMs,
-        RetentionBytes = isLocal ? log.Settings.LocalRetentionBytes : log.Settings.RetentionBytes,
+        DeletesByPolicy = isLocal || settings.IsDeleted,
+        RetentionMs = isLocal ? settings.LocalRetentionMs : settings.RetentionMs,
+        RetentionBytes = isLocal ? settings.LocalRetentionBytes : settings.RetentionBytes,
         LogStart = log.StartOffset,
         HighWatermark = committed,
         NowMs = nowMs,
-        KeepsRecentWrites = log.Settings.KeepsRecentWrites,
-        DeletesEmptiedActive = log.LogDir.Room.IsFull || log.Settings.IsTiered,
+        KeepsRecentWrites = settings.KeepsRecentWrites,
+        DeletesEmptiedActive = log.LogDir.Room.IsFull || settings.IsTiered,
     };
 }

@@ -46,11 +46,11 @@ internal sealed class LocalTier(IShard shard, PartitionLog log)
     /// Describes the segments. Those above <paramref name="uploadedEnd"/> get their timestamps, up to the
     /// first that retention.ms keeps.
     /// </summary>
-    public async EngineTask<List<SegmentFacts>> Describe(Offset uploadedEnd)
+    public async EngineTask<List<SegmentFacts>> Describe(Offset uploadedEnd, long retentionMs)
     {
-        var segment = log.Settings.RetentionMs >= 0 ? log.Store.SegmentOf(uploadedEnd) : null;
+        var segment = retentionMs >= 0 ? log.Store.SegmentOf(uploadedEnd) : null;
         while (segment is not null && await _times.Load(segment) == IoStatus.Ok
-            && shard.WallMs - segment.MaxTimestampMs > log.Settings.RetentionMs)
+            && shard.WallMs - segment.MaxTimestampMs > retentionMs)
         {
             segment = log.Store.SegmentOf(segment.EndOffset);
         }
@@ -71,7 +71,7 @@ internal sealed class LocalTier(IShard shard, PartitionLog log)
         await log.SegmentLock.Take();
         if (log.IsUsable && log.Store.HasActive)
         {
-            var rule = RetentionRule.Of(log, log.WrittenEnd, shard.WallMs, isLocal: true);
+            var rule = RetentionRule.Of(log, log.Settings, log.WrittenEnd, shard.WallMs, isLocal: true);
             var segments = _times.Known(isLocalTier: true);
             var active = segments[^1];
             var bytesMax = LacksRoom() ? 0 : isIdle ? rule.RetentionBytes : RetentionRule.Unlimited;

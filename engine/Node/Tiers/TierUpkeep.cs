@@ -65,6 +65,19 @@ internal sealed class TierUpkeep(TierContext context, TierLeader leader)
         return hasMore;
     }
 
+    /// <summary>
+    /// Returns the start offset that retention would leave with these settings; null before the first turn.
+    /// </summary>
+    public async EngineTask<Offset?> Preview(LogSettings settings)
+    {
+        if (leader.Wanted is not { End: var uploadedEnd })
+        {
+            return null;
+        }
+        var local = await new LocalTier(_shard, Partition.Log).Describe(uploadedEnd, settings.RetentionMs);
+        return Retained(local, settings).Start;
+    }
+
     /// <summary>A full store must keep neither its expired objects nor a disk's uploaded segments.</summary>
     private async EngineTask MakeRoomWithoutWrites()
     {
@@ -87,16 +100,19 @@ internal sealed class TierUpkeep(TierContext context, TierLeader leader)
     private async EngineTask ApplyRetention()
     {
         var log = Partition.Log;
-        var local = await new LocalTier(_shard, log).Describe(leader.Wanted!.End);
+        var local = await new LocalTier(_shard, log).Describe(leader.Wanted!.End, log.Settings.RetentionMs);
 
         // A leader that is cut off may have missed a longer retention.
         if (leader.IsCurrent && log == Partition.Log && context.HasController()
             && !leader.Guard.AwaitsDecision)
         {
-            var rule = RetentionRule.Of(log, Partition.HighWatermark, _shard.WallMs, isLocal: false);
-            leader.Change(leader.Wanted.Retained(local, rule));
+            leader.Change(Retained(local, log.Settings));
         }
     }
+
+    private TierManifest Retained(List<SegmentFacts> local, LogSettings settings) => leader.Wanted!.Retained(
+        local,
+        RetentionRule.Of(Partition.Log, settings, Partition.HighWatermark, _shard.WallMs, isLocal: false));
 
     private async EngineTask<bool> Upload()
     {

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
-using System.IO;
 using System.Linq;
 using System.Text.Json;
 using System.Threading;
@@ -71,10 +70,7 @@ internal sealed class AclsCommand(AclFlags flags, Output output, ParseResult par
         if (!parsed.GetValue(flags.Force) && await Find(session, filters, cancel) is [_, ..] found)
         {
             Lines("Matching", found).ToList().ForEach(output.Error.WriteLine);
-            await output.Error.WriteLineAsync("Remove these ACLs? (y/n)", cancel);
-            using var input = new StreamReader(output.In, leaveOpen: true);
-            var answer = await Task.Run(input.ReadLine, cancel).WaitAsync(cancel);
-            if (answer?.Trim().ToUpperInvariant() is not ("Y" or "YES"))
+            if (!await output.IsConfirmed("Remove these ACLs?", cancel))
             {
                 throw new CommandException("no ACL was removed; answer y, or add --force");
             }

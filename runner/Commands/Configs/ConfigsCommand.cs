@@ -21,6 +21,8 @@ internal sealed class ConfigsCommand
 {
     private const long TimeoutMs = ClientSession.ChangeTimeoutMs;
 
+    private readonly ConfigsFlags _flags;
+    private readonly Output _output;
     private readonly ParseResult _parsed;
     private readonly ClusterTarget _target;
     private readonly ConfigsPrinter _printer;
@@ -30,7 +32,7 @@ internal sealed class ConfigsCommand
 
     private ConfigsCommand(ConfigsFlags flags, Output output, ParseResult parsed)
     {
-        _parsed = parsed;
+        (_flags, _output, _parsed) = (flags, output, parsed);
         _target = flags.Client.Target(parsed);
         _printer = new ConfigsPrinter(output, parsed.GetValue(flags.Json), parsed.GetValue(flags.All));
         _entity = flags.Entity(parsed);
@@ -61,10 +63,40 @@ internal sealed class ConfigsCommand
 
     private async Task Alter(ClientSession session, CancellationToken cancel)
     {
+        var warning = await DeletionWarning.Ask(session, _entity.Kind, _entity.Name!, _changes, cancel);
+        if (_parsed.GetValue(_flags.DryRun))
+        {
+            PrintPreview(warning);
+            return;
+        }
+        _parsed.Warn(warning?.Text);
+        if (warning?.Text is not null && _output.IsInteractive && !_parsed.GetValue(_flags.Force)
+            && !await _output.IsConfirmed("Change the settings?", cancel))
+        {
+            throw new CommandException("nothing was changed; answer y, or add --force");
+        }
         var outcome = await session.Change(
             admin => admin.AlterConfigs(_entity.Kind, _entity.Name!, _changes, TimeoutMs), cancel);
         ThrowIfFailed(_entity, outcome.Error, outcome.Message);
         _printer.PrintAltered(_entity);
+    }
+
+    private void PrintPreview(DeletionWarning? warning)
+    {
+        if (warning is null)
+        {
+            throw new CommandException(
+                $"no broker can tell what this change of {_entity} would delete. Check the name, the values "
+                + "and your permission AlterConfigs. Kafka and release 7 cannot tell");
+        }
+        if (_parsed.GetValue(_flags.Json))
+        {
+            _output.PrintJson(new { Warning = warning.Text, warning.Deletions });
+        }
+        else
+        {
+            _output.WriteLine(warning.Text ?? "This change would delete no record now.");
+        }
     }
 
     private async Task Describe(ClientSession session, CancellationToken cancel)

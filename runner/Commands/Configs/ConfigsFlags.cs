@@ -54,6 +54,16 @@ internal sealed class ConfigsFlags
         Description = "With --describe: prints all settings, including static and default values.",
     };
 
+    public Option<bool> DryRun { get; } = new("--dry-run")
+    {
+        Description = "With --alter: only prints which records the change of a topic or broker would delete.",
+    };
+
+    public Option<bool> Force { get; } = new("--force")
+    {
+        Description = "With --alter: does not ask at a terminal before a change that deletes records.",
+    };
+
     public Option<bool> Json { get; } = new("--json") { Description = "Prints JSON." };
 
     public void AddTo(Command command)
@@ -62,7 +72,7 @@ internal sealed class ConfigsFlags
         command.Add(Describe);
         command.Add(Alter);
         _entity.AddTo(command);
-        Option[] options = [_add, _file, _delete, All, Json];
+        Option[] options = [_add, _file, _delete, All, DryRun, Force, Json];
         foreach (var option in options)
         {
             command.Add(option);
@@ -106,6 +116,8 @@ internal sealed class ConfigsFlags
         FlagRules.Exclude(result, _file, _add);
         FlagRules.Allow(result, _delete, Alter);
         FlagRules.Allow(result, All, Describe);
+        FlagRules.Allow(result, DryRun, Alter);
+        FlagRules.Allow(result, Force, Alter);
         if (result.GetValue(Alter))
         {
             ValidateChange(result);
@@ -119,6 +131,11 @@ internal sealed class ConfigsFlags
         {
             result.AddError(
                 "--alter needs --entity-name, or --entity-default for all brokers, users, clients or ips.");
+        }
+        if (result.GetValue(DryRun) && (quotas.Count > 0
+            || _entity.Read(result).Kind is not (ConfigResourceKind.Topic or ConfigResourceKind.Broker)))
+        {
+            result.AddError("--dry-run is for topics and brokers, whose settings can delete records.");
         }
         if (!new Option[] { _add, _file, _delete }.Any(flag => FlagRules.IsGiven(result, flag)))
         {

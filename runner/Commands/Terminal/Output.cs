@@ -47,6 +47,9 @@ internal sealed class Output : IDisposable
     /// <summary>Whether <see cref="Error"/> is a terminal rather than a file or pipe.</summary>
     public bool IsErrorTerminal { get; private init; }
 
+    /// <summary>Whether a user at a terminal can answer a question.</summary>
+    public bool IsInteractive { get; init; }
+
     /// <summary>An unbuffered text writer on top of <see cref="Out"/>.</summary>
     public TextWriter Text { get; }
 
@@ -65,6 +68,7 @@ internal sealed class Output : IDisposable
         {
             OwnsProcess = true,
             IsErrorTerminal = !Console.IsErrorRedirected,
+            IsInteractive = !Console.IsErrorRedirected && !Console.IsInputRedirected,
         };
 
     /// <summary>Keeps a stalled reader of standard error from stalling a server.</summary>

@@ -50,7 +50,7 @@ internal sealed class SettingPages(WebCall call, ClientSession session)
     }
 
     /// <summary>
-    /// The body is the value, because URLs are logged. An empty body removes the setting. A change that can
+    /// The body is the value, because URLs are logged. An empty body removes the setting. A change that would
     /// delete records gets status 409 with what would go, unless it is confirmed.
     /// </summary>
     public async Task Change()
@@ -60,7 +60,7 @@ internal sealed class SettingPages(WebCall call, ClientSession session)
             : Utf8.IsValid(body) ? Encoding.UTF8.GetString(body)
             : throw WebCall.Refusal(400, "give the value in UTF-8");
         var change = new AlterConfigOp(call.Required("name"), value);
-        await Check(change.Name, value);
+        await Check(change);
         var outcome = await session.Query(
             it => it.AlterConfigs(Kind, Name, [change], ClientSession.ChangeTimeoutMs), call.Cancel);
         ThrowIfFailed(outcome.Error, outcome.Message);
@@ -77,35 +77,26 @@ internal sealed class SettingPages(WebCall call, ClientSession session)
         }
     }
 
-    private async Task Check(string name, string? value)
+    private async Task Check(AlterConfigOp change)
     {
         var topic = Topic is null ? null : await TopicPages.Describe(session, Topic, call);
         var all = await Describe(Name is "" ? await AnyBroker() : Name);
-        if (all.FirstOrDefault(it => it.Name == name) is not { } setting)
+        if (change.Value is null && all.FirstOrDefault(it => it.Name == change.Name) is { } setting
+            && setting.Synonyms.All(it => it.Source != OwnSource))
         {
-            return;    // the controller knows whether the name is valid
+            throw new CommandException($"{change.Name} has no value of its own here, so nothing was changed");
         }
-        var sources = setting.Synonyms.Cast<DescribedConfigSynonym?>()
-            .Where(it => Name is not "" || it?.Source != DescribedConfigSource.DynamicBroker).ToList();
-        if (value is null && !sources.Exists(it => it?.Source == OwnSource))
-        {
-            throw new CommandException($"{name} has no value of its own here, so nothing was changed");
-        }
-        var next = value is null ? sources.Find(it => it?.Source != OwnSource) : new(name, value, OwnSource);
-        var before = sources.Find(static it => it?.Value is not null);
-        if (await new SettingLosses(call, session, topic, all).Of(name, before, next) is not { } loss)
-        {
-            return;
-        }
-        if (topic is not null && TopicPages.IsInternal(topic))
+        var warning = await DeletionWarning.Ask(session, Kind, Name, [change], call.Cancel);
+        if (topic is not null && TopicPages.IsInternal(topic)
+            && warning is { Deletions: [_, ..] } or { Text: not null })
         {
             throw new CommandException(
                 $"the cluster keeps its own state in {topic.Name}, and this change could delete a part of "
                     + "it");
         }
-        if (call["confirmed"] is null)
+        if (warning?.Text is { } text && call["confirmed"] is null)
         {
-            throw WebCall.Refusal(409, loss);
+            throw WebCall.Refusal(409, text);
         }
     }
 

@@ -100,7 +100,16 @@ await step('changes a setting', async () => {
   await sees('INVALID_CONFIG');
   await type('New value', '123456789');
   await press('button', 'Save');
-  await type('Type the name', 'orders');
+  await sees('set for this topic');
+});
+await step('says which records a setting deletes', async () => {
+  await open('topic?name=archive&tab=settings');
+  await type('Filter', 'retention.bytes');
+  await press('button', 'Change retention.bytes');
+  await type('New value', '0');
+  await press('button', 'Save');
+  await sees('Retention will delete 72 records');
+  await type('Type the name archive', 'archive');
   await look('loss', true);
   await press('button', 'Change and delete');
   await sees('set for this topic');

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Serving;
@@ -65,6 +66,34 @@ internal sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<
                 ? Describe(resource, exchange.Version, request, topics, out entryCount)
                 : Refused(resource, error));
             allowance.OnDescribed(entryCount);    // an entry that the keys leave out has taken its time too
+        }
+        if (request is { Changes: [_, ..], Resources: [var first] }
+            && response.Results[0].ErrorCode == ErrorCode.None)
+        {
+            var changed = new ConfigResource((ConfigResourceType)first.ResourceType, first.ResourceName);
+            _ = RespondWithPreview(exchange, changed, request.Changes, response);
+            return;
+        }
+        exchange.Respond(response);
+    }
+
+    /// <summary>A topic that the user may not see keeps its name secret.</summary>
+    private async EngineTask RespondWithPreview(
+        Exchange exchange,
+        ConfigResource resource,
+        List<DescribeConfigsRequestChange> changes,
+        DescribeConfigsResponse response)
+    {
+        var (preview, access) = (new DeletionPreview(node, resource, changes), exchange.Access);
+        var isOfTopic = resource.Type == ConfigResourceType.Topic;
+        response.HasPreview = preview.IsPossible && (isOfTopic
+            ? access.Has(AclOperation.AlterConfigs, AclResource.Topic, resource.Name)
+            : access.Has(AclOperation.AlterConfigs, AclResource.Cluster));
+        response.Deletions = response.HasPreview ? await preview.Run() : [];
+        foreach (var deletion in response.Deletions)
+        {
+            var isSeen = isOfTopic || access.Has(AclOperation.Describe, AclResource.Topic, deletion.Topic);
+            deletion.Topic = isSeen ? deletion.Topic : "";
         }
         exchange.Respond(response);
     }

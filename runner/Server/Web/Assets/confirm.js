@@ -19,7 +19,7 @@ export function Question({ action, question, typed, onConfirm, onClose, children
       <h2>${question}</h2>
       <${Form} work=${work} onValues=${confirm}>
         ${children}
-        ${typed && html`<${Field} label="Type the name to confirm" name="confirmation" autocomplete="off" required wide />`}
+        ${typed && html`<${Field} label=${`Type the name ${typed} to confirm`} name="confirmation" autocomplete="off" required wide />`}
         <div class="row wide">
           <button type="button" aria-disabled=${!!work.isBusy} onClick=${() => work.isBusy || dialog.current.close()}>Cancel</button>
           <button class="main danger">${action}</button>

@@ -54,7 +54,7 @@ function Value({ setting, of, readOnly, reload }) {
     ${question && html`
       <${Question} action="Change and delete" question=${`Change ${setting.name}?`} typed=${of.topic ?? setting.name}
         onConfirm=${question.onConfirm} onClose=${() => setQuestion()}>
-        <p>${question.loss}. They cannot be restored.</p>
+        <p>${question.loss} Deleted records cannot be restored.</p>
       <//>`}`;
 }
 
