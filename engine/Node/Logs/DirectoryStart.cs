@@ -93,8 +93,8 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
 
     /// <summary>
     /// Deletes the clean shutdown marker. If this returns an error message, no log in the directory may be
-    /// opened. The marker is ignored if the <see cref="IncarnationFile"/> also exists. A clean shutdown
-    /// deletes that file before writing the marker, so both exist only if old files were restored.
+    /// opened. A clean shutdown deletes the <see cref="IncarnationFile"/> before it writes the marker. If
+    /// both exist, an older marker is from restored files, and a newer one is from Kafka.
     /// </summary>
     private async EngineTask<string?> TakeMarker(LogDirectory directory)
     {
@@ -103,7 +103,7 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
         {
             return $"{directory.Disk.Name} cannot be written; check the disk and its permissions";
         }
-        if (marker.BrokerEpoch is { } epoch && !await IncarnationFile.IsNoted(directory.Disk))
+        if (marker.BrokerEpoch is { } epoch && await IncarnationFile.IsBefore(directory.Disk, epoch))
         {
             Clean.Add(directory.Id);
             _epochs.Add(epoch);

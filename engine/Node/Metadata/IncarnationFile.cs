@@ -38,11 +38,10 @@ internal static class IncarnationFile
         }
     }
 
-    /// <summary>
-    /// Whether the file exists, which means that a broker started and did not shut down cleanly.
-    /// </summary>
-    public static async EngineTask<bool> IsNoted(IDisk disk) =>
-        (await AtomicText.Read(disk, FileName)).Status == IoStatus.Ok;
+    /// <summary>Whether the file is missing, or is that of a process before this broker epoch.</summary>
+    public static async EngineTask<bool> IsBefore(IDisk disk, long epoch) =>
+        await AtomicText.Read(disk, FileName) is not (IoStatus.Ok, { } text)
+        || (long.TryParse(text.Split(' ')[0], CultureInfo.InvariantCulture, out var own) && own < epoch);
 
     /// <summary>
     /// Deletes the file after a clean shutdown. It is also deleted after a directory failure, because the
