@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Net;
+using System.Net.Sockets;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
@@ -28,6 +30,17 @@ public sealed class ClusterOptionTests
         var described = await admin.DescribeConfigsAsync([new() { Type = ResourceType.Topic, Name = "t" }]);
 
         Assert.Equal(retentionMs, described[0].Entries["retention.ms"].Value);
+    }
+
+    [Fact]
+    public async Task A_client_sees_that_the_broker_has_closed_its_idle_connection()
+    {
+        var settings = new Dictionary<string, string> { ["connections.max.idle.ms"] = "1000" };
+        await using var kafka = await TestCluster.Start(1, settings);
+        using var client = new TcpClient();
+        await client.ConnectAsync(IPEndPoint.Parse(kafka.BootstrapServers));
+
+        Assert.Equal(0, await Deadline.Of(client.GetStream().ReadAsync(new byte[1]).AsTask()));
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -31,7 +32,7 @@ internal sealed class ProxyConnection(Socket client, int broker, ProxyOptions op
 
     private string Client => string.IsNullOrEmpty(ClientId) ? "a client" : $"the client {ClientId}";
 
-    /// <summary>Completes when the client closes, or a request finds the broker's side closed.</summary>
+    /// <summary>Completes when the client or the broker closes the connection.</summary>
     public async Task Run(int brokerPort)
     {
         try
@@ -99,10 +100,25 @@ internal sealed class ProxyConnection(Socket client, int broker, ProxyOptions op
         }
     }
 
+    /// <summary>A broker sends nothing between requests, unless it closes an idle connection.</summary>
+    private async Task<byte[]> NextRequest(Stream down)
+    {
+        using var watch = new CancellationTokenSource();
+        var request = ProxyFrames.Read(down);
+        var closed = _upstream.ReceiveAsync(new byte[1], SocketFlags.Peek, watch.Token).AsTask();
+        if (await Task.WhenAny(request, closed) == closed)
+        {
+            client.Shutdown(SocketShutdown.Both);
+        }
+        await watch.CancelAsync();
+        await ((Task)closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return await request;
+    }
+
     /// <summary>Handles one request. Returns false if the connection must be closed.</summary>
     private async Task<bool> PassOne(Stream down, Stream up)
     {
-        var frame = await ProxyFrames.Read(down);
+        var frame = await NextRequest(down);
         var (header, request) = ProxyFrames.ParseRequest(frame);
         OnRequest(header, request);
         if (request is null)
