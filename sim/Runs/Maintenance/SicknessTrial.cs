@@ -16,7 +16,7 @@ namespace Testbed.Sim.Runs;
 /// <summary>
 /// Checks promise V11 in a recovered cluster. One or two brokers are frozen, or their disks hang. A write
 /// with acks=all must then succeed in time, both in a partition that they lead and in one that they follow.
-/// If their disks are only slow, they must leave those ISRs, also beside a broker that is slightly slow.
+/// If their disks are only slow, they must leave those ISRs, although the others are slightly slow too.
 /// </summary>
 /// <remarks>
 /// The limit is 5 s, or 12 s if that node was the active controller. Timeouts that the plan sets are added.
@@ -63,7 +63,7 @@ internal sealed class SicknessTrial(
             var limitMs = all.Max(id => LimitMs(cluster.Machine(id))) + (plan.IsSlow ? SlownessMs : 0);
             var end = World.Now.PlusMs(limitMs);
             World.Promises.Count(PromiseId);
-            if ((plan.IsSlow ? TrySlow(all, third, end) : TryStalled(all, plan.IsFrozen, end)) is { } words
+            if ((plan.IsSlow ? TrySlow(all, end) : TryStalled(all, plan.IsFrozen, end)) is { } words
                 && end < until)
             {
                 World.Fail(new BrokenPromise(PromiseId, $"{words} for {limitMs} ms"), new NodeId(sick));
@@ -117,12 +117,11 @@ internal sealed class SicknessTrial(
     }
 
     /// <summary>Returns what has gone wrong, or null.</summary>
-    private string? TrySlow(int[] sick, int neighbour, Instant end)
+    private string? TrySlow(int[] sick, Instant end)
     {
-        Array.ForEach(sick, id => DelayDisks(cluster.Machine(id), SlowMs, end));
-        if (sick is [_])
+        foreach (var id in cluster.Brokers)
         {
-            DelayDisks(cluster.Machine(neighbour), SlightMs, end);
+            DelayDisks(cluster.Machine(id), sick.Contains(id) ? SlowMs : SlightMs, end);
         }
         return World.RunWhile(() => Partitions.Any(it => it.Isr.Any(sick.Contains)), Instant.Min(end, until))
             ? null

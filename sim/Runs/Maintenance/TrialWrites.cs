@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using System.Linq;
-using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Sim.Workloads;

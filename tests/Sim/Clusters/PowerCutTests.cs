@@ -3,7 +3,6 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Maintenance.Health;
-using Testbed.Maintenance.Queries;
 using Testbed.Node.Controller;
 using Testbed.Node.Serving;
 using Testbed.Sim;
