@@ -29,15 +29,24 @@ internal sealed record Invocation(int ExitCode, byte[] Bytes, string Error)
     public static Task<Invocation> RunAsKafkaScript(string line) =>
         Invoke(Stream.Null, line.Split(' '), isKafkaScript: true, CancellationToken.None);
 
+    /// <summary>Runs the command as at a terminal, where the user types this answer.</summary>
+    public static Task<Invocation> RunAtTerminal(string answer, params string[] args) => Invoke(
+        new MemoryStream(Encoding.UTF8.GetBytes(answer)),
+        args,
+        isKafkaScript: false,
+        CancellationToken.None,
+        isTerminal: true);
+
     public override string ToString() => $"exit code {ExitCode}: {Text}{Error}";
 
     private static async Task<Invocation> Invoke(
-        Stream input, string[] args, bool isKafkaScript, CancellationToken stop)
+        Stream input, string[] args, bool isKafkaScript, CancellationToken stop, bool isTerminal = false)
     {
         using var printed = new MemoryStream();
         using var error = new StringWriter();
         int exitCode;
-        using (var output = new Output(input, printed, error) { IsKafkaScript = isKafkaScript })
+        using (var output =
+            new Output(input, printed, error) { IsKafkaScript = isKafkaScript, IsInteractive = isTerminal })
         {
             exitCode = await CommandLine.Run(args, output, stop);
         }
