@@ -1,4 +1,5 @@
 using System;
+using System.Threading;
 
 namespace Testbed.Tests.Interop;
 
@@ -8,9 +9,12 @@ namespace Testbed.Tests.Interop;
 /// </summary>
 internal sealed class LoopbackNetwork : IClusterNetwork
 {
-    private readonly string _prefix = $"127.{Random.Shared.Next(1, 255)}.{Random.Shared.Next(256)}";
+    // The networks of one process follow each other, because random ones sometimes meet.
+    private static int _last = Random.Shared.Next(10 * 256, 200 * 256);
 
-    public string AddressOf(int node) => $"{_prefix}.{node}";
+    private readonly int _number = Interlocked.Increment(ref _last);
+
+    public string AddressOf(int node) => $"127.{_number / 256}.{_number % 256}.{node}";
 
     public CommandLine At(int place, CommandLine command) => command;
 }
