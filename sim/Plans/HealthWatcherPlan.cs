@@ -39,4 +39,7 @@ internal sealed record HealthWatcherPlan : OperatorPlan
 
     /// <summary>A broker of which single files are harmed at the end, while all nodes are down.</summary>
     public int? HarmedNode { get; init; }
+
+    /// <summary>Before that, an unclean election makes that broker truncate acknowledged records.</summary>
+    public bool IsTruncatedFirst { get; init; }
 }

@@ -59,6 +59,11 @@ internal static class PlantedSicknessBugs
                 ""),
         ]),
 
+        // A follower truncates acknowledged records without keeping them aside.
+        new("truncated-records-are-not-kept", ["V16"], [
+            new("engine/Node/Followers/FollowedPartition.cs", "await Log.Dropped.Keep(diverged!.Value);", ""),
+        ]) { Replicas = 3 },
+
         // A repair trusts another replica's bytes, although they are damaged too.
         new("repair-from-bad-copy", ["L2"], [
             new(

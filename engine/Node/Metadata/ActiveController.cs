@@ -57,7 +57,10 @@ internal sealed class ActiveController : IMetadataWatcher, IWork
         var listenerName = settings.File.Get(Setting.Network.InterBrokerListenerName);
         _lifelines = new BrokerMonitors(shard, listenerName, OnLost);
         _stall = new(
-            shard, quorum, () => _core?.Sessions.Sick.AreOtherDisksSlow(self.Id.Value, shard.Now) == true);
+            shard,
+            quorum,
+            () => _core?.Sessions.Sick.AreOtherDisksSlow(self.Id.Value, quorum.Waits.OldestMs, shard.Now)
+                == true);
         metadata.Watch(this);
         OnChanged([]);
     }

@@ -154,6 +154,8 @@ internal static class ReplicationPromiseRows
             "V15",
             "After harm to any file, each acknowledged record is kept, or its loss is reported.",
             "FileTrial"),
+        PromiseRow.Oracle(
+            "V16", "A replica keeps and reports the committed records that it cuts.", "TruncationTrial"),
         PromiseRow.Oracle("E1", "Each error response has a cause.", "ErrorsHaveCauses, LeadersTakeRecords"),
         PromiseRow.Oracle(
             "E2", "Each closed connection and each timeout has a cause.", "ConnectionsStayOpen"),

@@ -41,6 +41,7 @@ internal static class HealthDraw
             IsSlow = random.Chance(1, 2),
             HasTwoSick = random.Chance(1, 2),
             HarmedNode = random.Chance(2, 3) ? Broker() : null,
+            IsTruncatedFirst = random.Chance(1, 2),
         };
         return CanAsk(plan) ? plan with { Clients = [.. plan.Clients, watcher] } : plan;
 

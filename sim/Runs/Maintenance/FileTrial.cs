@@ -44,6 +44,7 @@ internal sealed class FileTrial(MaintenanceStage stage, Cluster cluster, Instant
     private readonly List<(TopicPartition Name, long End)> _promised = [];
     private readonly bool _hasOneVoter = stage.Stops.Voters().Count <= 1;
     private readonly List<BrokerMachine> _members = [.. stage.Members.Select(cluster.Machine)];
+    private readonly TrialClient _client = new(stage, until);
     private string _topic = "";
 
     private World World => cluster.World;
@@ -70,12 +71,14 @@ internal sealed class FileTrial(MaintenanceStage stage, Cluster cluster, Instant
         var others = _random.Shuffled(cluster.NewestMetadata.Brokers
             .Where(it => it.IsActive && it.Id.Value != node).Select(static it => it.Id.Value));
         int[] replicas = [node, .. others.Take(_random.Chance(1, 2) ? 0 : 2)];
-        if (!Do(() => Create(replicas)) || !Do(() => Write(machine, EarlyCount, DeletedCount - 1)))
+        var assignment = Enumerable.Repeat(replicas, PartitionCount).ToList();
+        if (!_client.Do(() => _client.Create(_topic, assignment, minInSync: int.Min(2, replicas.Length)))
+            || !_client.Do(() => Write(machine, EarlyCount, DeletedCount - 1)))
         {
             return false;
         }
         var older = Files(machine).ToDictionary(static it => it, static it => it.Bytes!);
-        if (!Do(() => Write(machine, RecordCount - EarlyCount, DeletedCount)))
+        if (!_client.Do(() => Write(machine, RecordCount - EarlyCount, DeletedCount)))
         {
             return false;
         }
@@ -126,23 +129,6 @@ internal sealed class FileTrial(MaintenanceStage stage, Cluster cluster, Instant
         return _random.Shuffled(pool.Where(it => it.Kind == kind))[0];
     }
 
-    private async EngineTask<bool> Create(int[] replicas)
-    {
-        var topic = new NewTopic(_topic)
-        {
-            Assignment = [.. Enumerable.Repeat(replicas, PartitionCount)],
-            Configs =
-            [
-                new("cleanup.policy", "delete"), new("durability", "fsync"), new("retention.ms", "-1"),
-                new("retention.bytes", "-1"), new("unclean.leader.election.enable", "false"),
-                new("min.insync.replicas", $"{int.Min(2, replicas.Length)}"),
-            ],
-        };
-        await Admin.CreateTopics([topic], RequestMs);
-        await Client.Shard.Delay(1_000);
-        return Topic is not null;
-    }
-
     /// <summary>One request writes to all partitions, so that their syncs use the journal.</summary>
     private async EngineTask<bool> Write(BrokerMachine leader, int count, int deletedEnd)
     {
@@ -184,7 +170,7 @@ internal sealed class FileTrial(MaintenanceStage stage, Cluster cluster, Instant
     private void Judge(BrokerMachine harmed, string cause)
     {
         World.RunWhile(() => !IsInSync(), Instant.Min(World.Now.PlusMs(RecoveryMs), until));
-        Do(ElectHarmed);
+        _client.Do(ElectHarmed);
         var (problem, isWhole) = ((string?)null, true);
         foreach (var (name, end) in _promised)
         {
@@ -198,7 +184,7 @@ internal sealed class FileTrial(MaintenanceStage stage, Cluster cluster, Instant
                     + $"{DeletedCount} to {end}";
             }
         }
-        problem ??= !isWhole && Do(IsHealthy) ? "records are missing, and health passes" : null;
+        problem ??= !isWhole && _client.Do(IsHealthy) ? "records are missing, and health passes" : null;
         if (until == Instant.Never)
         {
             World.Promises.Count(PromiseId);
@@ -232,15 +218,4 @@ internal sealed class FileTrial(MaintenanceStage stage, Cluster cluster, Instant
     private async EngineTask<bool> IsHealthy() =>
         (await new HealthFilter([], []).Check(new ClusterQueries(Client.Cluster), isLast: true))
             .Problems is [];
-
-    /// <summary>Runs the world until the client has done this, and returns whether it worked.</summary>
-    private bool Do(Func<EngineTask<bool>> work)
-    {
-        bool? hasSucceeded = null;
-        Client.Shard.Post(new ClosureWork(() => _ = Work()), 0);
-        World.RunWhile(() => hasSucceeded is null, Instant.Min(World.Now.PlusMs(RecoveryMs), until));
-        return hasSucceeded == true && World.Violation is null;
-
-        async EngineTask Work() => hasSucceeded = await work();
-    }
 }

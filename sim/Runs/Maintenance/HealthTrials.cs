@@ -116,6 +116,10 @@ internal sealed class HealthTrials
             {
                 return false;
             }
+            if (_plan.IsTruncatedFirst)
+            {
+                new TruncationTrial(_stage, _cluster, until).Run(harmed);
+            }
             new FileTrial(_stage, _cluster, until).Run(harmed);
             return true;
         }

@@ -45,7 +45,7 @@ internal sealed class SicknessTrial(
     {
         var active =
             cluster.NewestMetadata.Brokers.Where(static it => it.IsActive).Select(static it => it.Id.Value);
-        StallIdleBroker(active);
+        StarveIdleBroker(active);
         if (!active.Contains(sick)
             || active.Where(id => id != sick).ToList() is not [var second, var third, .. var rest]
             || !CanSpare([sick]) || !HasUsualSettings())
@@ -76,18 +76,21 @@ internal sealed class SicknessTrial(
     }
 
     /// <summary>
-    /// A broker that shares no partition has nothing to hand over, so <see cref="ReportedSickness"/> forbids
-    /// its demotion.
+    /// Gives a broker that shares no partition little processor time, as a busy machine does. It has nothing
+    /// to hand over, so <see cref="ReportedSickness"/> forbids its demotion.
     /// </summary>
-    private void StallIdleBroker(IEnumerable<int> active)
+    private void StarveIdleBroker(IEnumerable<int> active)
     {
         var sharing = cluster.NewestMetadata.Topics.SelectMany(static it => it.Partitions)
             .Where(static it => it.Replicas.Count > 1).SelectMany(static it => it.Replicas);
         if (active.Except(sharing).Where(id => CanSpare([id])).ToList() is [var idle, ..])
         {
-            var end = World.Now.PlusMs(BrokerMs);
-            DelayDisks(cluster.Machine(idle), BrokerMs, end);
-            World.RunUntil(Instant.Min(end.PlusMs(BrokerMs), until));
+            var end = Instant.Min(World.Now.PlusMs(SlownessMs), until);
+            while (World.Now < end && World.Violation is null)
+            {
+                cluster.Machine(idle).Node.Pause(World.Now.PlusMs(2 * SlowMs));
+                World.RunUntil(Instant.Min(World.Now.PlusMs((2 * SlowMs) + SlightMs), until));
+            }
         }
     }
 

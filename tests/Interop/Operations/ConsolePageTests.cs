@@ -18,8 +18,8 @@ public sealed class ConsolePageTests
     private static readonly string[] Steps =
     [
         "shows an empty cluster", "creates a topic", "produces", "imports", "searches", "follows", "exports",
-        "copies", "changes a setting",
-        "says which records a setting deletes", "resets offsets", "opens a run", "shows every page", "shows errors",
+        "copies", "changes a setting", "says which records a setting deletes", "resets offsets",
+        "opens a run", "shows every page", "shows errors",
         "shows a lost broker", "shows a lost node", "runs no text and asks no other host",
     ];
 

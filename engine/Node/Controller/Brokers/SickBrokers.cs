@@ -54,10 +54,11 @@ internal sealed class SickBrokers(long heartbeatMs, bool judgesSilentLeaders)
 
     public bool IsDemoted(int broker) => Current.Any(it => it.Broker == broker);
 
-    /// <summary>Whether half of the brokers, apart from this node, have slow disks.</summary>
-    public bool AreOtherDisksSlow(int node, Instant now) =>
+    /// <summary>Whether the disks of half of the other brokers are not much faster than that.</summary>
+    public bool AreOtherDisksSlow(int node, long waitMs, Instant now) =>
         Fresh(now).Where(it => it.BrokerId != node).ToList() is [_, ..] others
-        && 2 * others.Count(static it => it.DiskSlowness > 0) >= others.Count;
+        && 2 * others.Count(it => it.DiskSlowness > 0
+            && IsComparable(Reported(it.DiskSlowness, it.DiskDelayMs), waitMs)) >= others.Count;
 
     public void OnHeartbeat(BrokerHeartbeatRequest request, MetadataImage image, Instant now)
     {
@@ -157,10 +158,11 @@ internal sealed class SickBrokers(long heartbeatMs, bool judgesSilentLeaders)
             Current = [.. kept, new(id, suspect.Epoch, finding.Cause, now, NextWaitMs(id, now), stalledAt)];
         }
 
-        bool IsAlike(Slowness other) => other.Level >= least
-            && (other is { Level: SlownessLevel.Stalled } or { DelayMs: <= 0 }
-                || other.DelayMs > finding.Slowness.DelayMs / Ratio);
+        bool IsAlike(Slowness other) => other.Level >= least && IsComparable(other, finding.Slowness.DelayMs);
     }
+
+    private static bool IsComparable(Slowness other, long delayMs) =>
+        other is { Level: SlownessLevel.Stalled } or { DelayMs: <= 0 } || other.DelayMs > delayMs / Ratio;
 
     /// <summary>A broker that shares no partition with another has nothing to hand over.</summary>
     private static bool CanSpare(MetadataImage image, int suspect, IReadOnlyList<Demotion> demoted)

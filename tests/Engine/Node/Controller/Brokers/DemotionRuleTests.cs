@@ -50,6 +50,18 @@ public sealed class DemotionRuleTests
         Assert.Equal(isDemoted ? [2] : [], Demoted);
     }
 
+    [Theory]
+    [InlineData(40, false)]
+    [InlineData(700, true)]
+    public void Only_comparable_delays_keep_a_stalled_controller_from_resigning(int otherMs, bool areSlow)
+    {
+        Start(3, [1, 2, 3]);
+
+        Work(20_000, 1, otherMs, otherMs);
+
+        Assert.Equal(areSlow, _sick.AreOtherDisksSlow(node: 1, waitMs: 3_000, _bench.Now));
+    }
+
     [Fact]
     public void Several_brokers_are_demoted_and_each_returns_by_itself()
     {
