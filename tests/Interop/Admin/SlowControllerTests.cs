@@ -9,7 +9,7 @@ namespace Testbed.Tests.Interop;
 /// <summary>Tests forwarded requests while the active controller does not run.</summary>
 public sealed class SlowControllerTests
 {
-    [Fact]
+    [LongFact]
     public async Task A_new_topic_is_not_reported_as_existing()
     {
         await using var cluster = await ClusterProcesses.Start(

@@ -23,7 +23,7 @@ public sealed class CleanedTopicTests(ITestOutputHelper output)
     private static readonly string[] Settings =
         ["log.cleaner.backoff.ms=200", "log.cleaner.dedupe.buffer.size=4194304"];
 
-    [FactWith(Need.JavaTools | Need.Kcat)]
+    [FactWith(Need.Long | Need.JavaTools | Need.Kcat)]
     public async Task The_same_keys_values_and_offsets_remain()
     {
         var lines = Lines((ulong)TestSeed.Next(output));

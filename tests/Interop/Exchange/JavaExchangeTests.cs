@@ -63,7 +63,7 @@ public sealed class JavaExchangeTests(BrokerFixture fixture) : IClassFixture<Bro
         }
     }
 
-    [FactWith(Need.JavaTools | Need.Kcat | Need.KafkaPython | Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.JavaTools | Need.Kcat | Need.KafkaPython | Need.ConfluentPython)]
     public async Task What_Kafkas_verifiable_producer_had_acknowledged_all_read_where_it_was_said_to_be()
     {
         const string Topic = "from-java-verifiable";

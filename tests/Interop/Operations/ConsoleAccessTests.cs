@@ -141,7 +141,7 @@ public sealed class ConsoleAccessTests
         Assert.Contains("needs ssl.truststore.location", run.Errors);
     }
 
-    [Fact]
+    [LongFact]
     public async Task Dynamic_TLS_settings_apply_to_the_console_also_after_a_restart()
     {
         var (old, next) = (new TestAuthority("Old"), new TestAuthority("Next"));

@@ -8,6 +8,7 @@ using System.Text.Json.Nodes;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 using Testbed.Node.Settings;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Interop;
@@ -117,7 +118,7 @@ public sealed class ConsoleRecordTests(BrokerFixture fixture) : IClassFixture<Br
         idle.ForEach(static it => it.Dispose());
     }
 
-    [Fact]
+    [LongFact]
     public async Task Quotas_delay_the_work_without_failing_it_and_a_denial_has_status_403()
     {
         await using var broker = await BrokerProcess.Start(

@@ -9,6 +9,7 @@ using System.Text.Json.Nodes;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 using Testbed.Server.Web;
+using Testbed.Tests.Shared;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -29,7 +30,7 @@ public sealed class ExtremeHttpRequestTests(ITestOutputHelper output)
     public void The_generator_covers_every_route() =>
         Assert.Equal(WebRequests.Routes.Order(StringComparer.Ordinal), ExtremeHttpRequests.Routes.Keys);
 
-    [Fact]
+    [LongFact]
     public async Task No_request_fails_with_status_500_or_stops_the_node()
     {
         var variables = new Dictionary<string, string> { [HeapLimit] = "0x100000000" };

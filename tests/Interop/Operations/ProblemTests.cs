@@ -18,7 +18,7 @@ public sealed class ProblemTests
 
     [TheoryWith(Need.Mount)]
     [InlineData(false)]
-    [InlineData(true)]
+    [LongData(true)]
     public async Task A_full_or_lost_disk_shows(bool isLost)
     {
         using var folder = new TemporaryFolder();
@@ -147,7 +147,7 @@ public sealed class ProblemTests
         Task<ClientRun> Run(params string[] words) => ClientProgram.Run(cluster.TestbedCommand(words));
     }
 
-    [TheoryWith(Need.SeparateNetworks)]
+    [TheoryWith(Need.Long | Need.SeparateNetworks)]
     [InlineData(3)]
     public async Task A_cut_network_shows_on_both_sides(int cut)
     {

@@ -32,7 +32,7 @@ public sealed class RestartCheckTests : IAsyncLifetime, IDisposable
             static it => it.Lines is ["healthy: 1 of 1 brokers, 0 partitions, controller 1 is active"]);
     }
 
-    [Fact]
+    [LongFact]
     public async Task Each_changed_file_that_would_block_a_restart_fails_the_check_until_its_repair()
     {
         var settings = await File.ReadAllTextAsync(PathOf("1.properties"));

@@ -44,7 +44,7 @@ public sealed class ScenarioTests(ReleaseFiles release) : IDisposable
         exec node driver.mjs
         """);
 
-    [FactWith(Need.TestRunners)]
+    [FactWith(Need.Long | Need.TestRunners)]
     public Task The_jar_passes() => RunProcess("""
         jar=$(echo "$RELEASE"/testbed-junit-*-$CLASSIFIER.jar)
         exec java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jar" Driver.java

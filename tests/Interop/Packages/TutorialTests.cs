@@ -39,7 +39,7 @@ public sealed class TutorialTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     /// <summary>The client comes from the system, and Debian's venv has no pip of its own.</summary>
-    [FactWith(Need.TestRunners | Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.TestRunners | Need.ConfluentPython)]
     public Task A_reader_finds_and_mends_the_bug_in_Python() => FindAndMend("python.md", """
         forbid node npm javac
         pip() { python -m pip "$@" --no-index; }

@@ -63,7 +63,7 @@ public sealed class S3StandInTests
         Assert.Empty(await DifferencesOf(server.Url));
     }
 
-    [FactWith(Need.S3)]
+    [FactWith(Need.Long | Need.S3)]
     public async Task A_real_server_gives_the_same_answers()
     {
         var server = new S3Server();

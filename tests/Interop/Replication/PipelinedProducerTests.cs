@@ -11,7 +11,7 @@ public sealed class PipelinedProducerTests
 {
     private const string Topic = "numbers";
 
-    [FactWith(Need.Kcat)]
+    [FactWith(Need.Long | Need.Kcat)]
     public async Task Every_record_is_stored_once_and_in_order()
     {
         await using var cluster = await ClusterProcesses.Start(new LoopbackNetwork());

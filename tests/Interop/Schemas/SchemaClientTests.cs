@@ -13,7 +13,7 @@ public sealed class SchemaClientTests
 {
     private static readonly string[] Topics = ["avro", "json", "protobuf"];
 
-    [FactWith(Need.KafkaJs | Need.Kcat)]
+    [FactWith(Need.Long | Need.KafkaJs | Need.Kcat)]
     public async Task All_clients_read_each_others_records_although_the_leader_of_the_schemas_is_killed()
     {
         await using var cluster = await ClusterProcesses.Start(

@@ -183,7 +183,7 @@ public sealed class KerberosTests : IAsyncLifetime
     }
 
     /// <summary>The scripts for maintenance wait while a problem of this kind lasts.</summary>
-    [FactWith(Need.Kdc)]
+    [FactWith(Need.Long | Need.Kdc)]
     public async Task A_node_that_gets_no_new_ticket_reports_failing_logins()
     {
         var principal = $"brief/{Kdc.Host}";
@@ -203,7 +203,7 @@ public sealed class KerberosTests : IAsyncLifetime
         Assert.Matches("login-failing[^}]*listener C gets no new ticket", health.Text);
     }
 
-    [FactWith(Need.Kdc)]
+    [FactWith(Need.Long | Need.Kdc)]
     public async Task A_node_names_its_keytab_if_that_has_vanished()
     {
         await using var broker = await BrokerProcess.StartAt(Kdc.Within, OneNode);

@@ -44,7 +44,7 @@ public sealed class FewDescriptorsTests
         Assert.Equal(0, (await broker.Stop()).ExitCode);
     }
 
-    [FactWith(Need.DescriptorLimit | Need.Kcat)]
+    [FactWith(Need.Long | Need.DescriptorLimit | Need.Kcat)]
     public async Task A_broker_whose_logs_take_all_descriptors_lives_stops_and_goes_on_with_more()
     {
         var descriptorsMax = 4 * DescriptorsMax;

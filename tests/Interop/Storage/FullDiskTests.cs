@@ -65,7 +65,7 @@ public sealed class FullDiskTests(ITestOutputHelper output)
 
     [TheoryWith(Need.Mount | Need.ConfluentPython | Need.Kcat)]
     [InlineData(false)]
-    [InlineData(true)]
+    [LongData(true)]
     public async Task The_only_disk_takes_writes_again_after_a_lower_retention(bool isFilledByAnother)
     {
         using var folder = new TemporaryFolder();

@@ -16,9 +16,9 @@ public sealed class PreallocationTests
     /// <summary>As with Kafka, whose segment is a sparse file then.</summary>
     [TheoryWith(Need.Mount | Need.Kcat)]
     [InlineData(1)]
-    [InlineData(DiskMib - 1)]
-    [InlineData(DiskMib + 1)]
-    [InlineData(1024)]
+    [LongData(DiskMib - 1)]
+    [LongData(DiskMib + 1)]
+    [LongData(1024)]
     public async Task A_segment_that_does_not_fit_is_written_without_space_set_aside(int segmentMib)
     {
         using var folder = new TemporaryFolder();

@@ -13,7 +13,7 @@ public sealed class ReadOnlyDirectoryTests
 
     [TheoryWith(Need.Mount | Need.Kcat)]
     [InlineData(false)]
-    [InlineData(true)]
+    [LongData(true)]
     public async Task The_broker_starts_without_it_unless_it_has_the_metadata(bool hasMetadata)
     {
         using var folder = new TemporaryFolder();

@@ -26,7 +26,7 @@ public sealed partial class S3ClusterTests(S3Server store, ITestOutputHelper out
         "log.initial.task.delay.ms=0", "log.segment.delete.delay.ms=0",
     ];
 
-    [FactWith(Need.S3 | Need.Kcat)]
+    [FactWith(Need.Long | Need.S3 | Need.Kcat)]
     public async Task Records_outlive_kills_of_nodes_and_of_the_store_and_reach_a_new_broker_and_cluster()
     {
         await using var cluster = await ClusterProcesses.Start(new StoreNetwork(), NodeSettings);

@@ -79,7 +79,7 @@ public sealed class HazardTests : IDisposable
         Assert.Matches(harm, run.Finding!.Message);
     }
 
-    [FactWith(Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task An_outage_also_hits_the_start_of_the_service()
     {
         var run = await Run("kafka-outage", flaw: "outage-at-start");
@@ -173,7 +173,7 @@ public sealed class HazardTests : IDisposable
         await Search(1, "--replay", $"{failure["case"]}", "--runs", "1", "--env", "FLAW=aborted-input");
     }
 
-    [TheoryWith(Need.ConfluentPython)]
+    [TheoryWith(Need.Long | Need.ConfluentPython)]
     [InlineData("leader-loss", "tombstone", "careful writes with acks=1.")]
     [LongData("aborted-input", "aborted-input", null)]
     public async Task The_requests_show_a_setting_unless_its_hazard_is_ruled_out(

@@ -63,7 +63,7 @@ public sealed class HonestVerdictTests : IDisposable
         Assert.Contains("The runs take turns, because the service listens at port", said);
     }
 
-    [FactWith(Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task A_group_that_changes_with_each_start_is_named()
     {
         const string AtStart = "Plain = Consumer; "

@@ -15,7 +15,7 @@ public sealed class SeenMistakeTests : IDisposable
 
     public void Dispose() => _test.Dispose();
 
-    [FactWith(Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task A_loss_in_each_run_without_faults_fails_and_so_does_its_replay()
     {
         var failure = (await Search(1, "drops_its_batch", OneHarmlessRun))["failure"]!;
@@ -40,7 +40,7 @@ public sealed class SeenMistakeTests : IDisposable
         "has not committed it",
         $"{(await Search(0, "commits_only_what_it_keeps", OneHarmlessRun))["assumed"]}");
 
-    [FactWith(Need.ConfluentPython)]
+    [FactWith(Need.Long | Need.ConfluentPython)]
     public async Task An_order_without_keys_cannot_be_checked() => Assert.Contains(
         "--ordered has nothing to check",
         $"{(await Search(2, "drops_the_keys", "--ordered", "--partitions", "3"))["error"]}");

@@ -5,6 +5,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using System.Threading.Tasks;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Interop;
@@ -37,8 +38,8 @@ public sealed class TestCommandTests : IDisposable
 
     [Theory]
     [InlineData("sleep 600", "has not connected to the broker at 127.0.0.1:")]
-    [InlineData("yes waiting", "Last log lines:\n  waiting")]
-    [InlineData(
+    [LongData("yes waiting", "Last log lines:\n  waiting")]
+    [LongData(
         "echo no licence; exit 3",
         "exited with code 3 before it had connected to the broker.\n\nLast log lines:\n  no licence")]
     public async Task A_program_that_never_connects_cannot_be_tested(string script, string words)
@@ -118,7 +119,7 @@ public sealed class TestCommandTests : IDisposable
         Assert.Equal(4, result["runs"]!.AsArray().Count);
     }
 
-    [FactWith(Need.KafkaPython)]
+    [FactWith(Need.Long | Need.KafkaPython)]
     public async Task A_file_from_Windows_and_endless_output_do_no_harm()
     {
         const string Check = "assert value in (b'one', b'two'), value; os.system('yes &')";
@@ -142,7 +143,7 @@ public sealed class TestCommandTests : IDisposable
         Assert.Contains("typo is no input", $"{result["warnings"]}");
     }
 
-    [FactWith(Need.KafkaPython)]
+    [FactWith(Need.Long | Need.KafkaPython)]
     public async Task A_stuck_service_fails_with_its_last_log_lines()
     {
         const string Locks = "p = os.environ['TESTBED_DIR'] + '/lock'\n"

@@ -49,7 +49,7 @@ public sealed class UnreadRequestTests : IDisposable
     public async Task The_test_says_why_it_has_no_verdict(string flag, string forOrder, string words) =>
         Assert.Contains(words, await Run(2, flag, "", forOrder, "--faults", "fail"));
 
-    [TheoryWith(Need.ConfluentPython)]
+    [TheoryWith(Need.Long | Need.ConfluentPython)]
     [InlineData("--http", @"send(b'GET /settings HTTP/1.1\r\nHost: a\r\n\r\n')", "", "--faults fail")]
     [LongData("--http", "", "", "--faults fail --leave-out server")]
     [LongData("--relay", "", @"send(b'*1\r\n$4\r\nPING\r\n')", "--faults fail")]

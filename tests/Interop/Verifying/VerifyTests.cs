@@ -83,7 +83,7 @@ public sealed class VerifyTests : IDisposable
         await Until(() => !HasNodes());
     }
 
-    [Fact]
+    [LongFact]
     public async Task An_existing_cluster_keeps_only_what_it_had()
     {
         await using var broker = await BrokerProcess.Start(

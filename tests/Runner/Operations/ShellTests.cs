@@ -59,7 +59,7 @@ public sealed class ShellTests(OwnBroker broker) : IClassFixture<OwnBroker>
             ./kafka-log-dirs.sh $at --describe
             """));
 
-    [Fact]
+    [LongFact]
     public async Task A_node_of_an_older_release_version_runs_as_a_daemon_until_it_is_stopped() =>
         Assert.Matches(
             "Cluster ID: shop\n.*Level: 4.1-IV1.*\n.*Level: 1 .*\nnode 7 has stopped\n.*No kafka server",

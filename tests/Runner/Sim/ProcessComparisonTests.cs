@@ -10,7 +10,7 @@ public sealed class ProcessComparisonTests
 {
     private static readonly EventRange Start = new(0, 4_096);
 
-    [Fact]
+    [LongFact]
     public void What_depends_on_a_hash_code_is_located_to_its_event()
     {
         var program = StrangeWorker.With("hash-codes");

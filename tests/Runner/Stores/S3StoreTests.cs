@@ -112,7 +112,7 @@ public sealed class S3StoreTests(S3Server server) : ObjectStoreContract, IClassF
             Assert.All(problems, static it => Assert.Matches("absent (does not exist|is denied; check)", it));
         });
 
-    [FactWith(Need.S3)]
+    [FactWith(Need.Long | Need.S3)]
     public async Task A_killed_server_fails_each_operation_and_returns_with_its_objects()
     {
         // Writes to a restarted server are slow, so the other tests keep theirs.

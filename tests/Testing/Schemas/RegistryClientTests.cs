@@ -8,6 +8,7 @@ using Confluent.SchemaRegistry;
 using Confluent.SchemaRegistry.Serdes;
 using Testbed.Testing;
 using Testbed.Testing.Simulation;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Testing;
@@ -30,7 +31,7 @@ public sealed class RegistryClientTests
         Assert.Equal(["a/b"], await reader.GetAllSubjectsAsync());
     }
 
-    [Fact]
+    [LongFact]
     public void The_search_finds_a_consumer_that_skips_records_during_an_outage()
     {
         var scenario = new ClusterScenario(GetType(), nameof(Skipping))

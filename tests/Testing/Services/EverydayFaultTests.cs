@@ -5,6 +5,7 @@ using System.Net;
 using System.Net.Http;
 using Confluent.Kafka;
 using Testbed.Testing.Simulation;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Testing.Services;
@@ -111,7 +112,7 @@ public sealed class EverydayFaultTests
             cluster.RunUntilQuiet();
         }));
 
-    [Fact]
+    [LongFact]
     public void The_search_fails_the_last_commit_of_several_partitions() => Assert.Contains(
         "The group g had read but not committed in-0 offset 49",
         LambdaSearch.Passes(new() { MaxTest = 30 }, static cluster =>

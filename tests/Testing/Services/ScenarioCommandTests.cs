@@ -87,7 +87,7 @@ public sealed class ScenarioCommandTests : IDisposable
         Assert.Contains("server sent Grant(", $"{story["lines"]}");
     }
 
-    [Fact]
+    [LongFact]
     public async Task The_program_repeats_and_shrinks_a_race()
     {
         var found = Assert.Throws<ClusterPropertyException>(RacingPackage.Of("count").Check).Message;

@@ -20,7 +20,7 @@ public sealed class GeneratedDialogueTests
 {
     private const int FixedSeeds = 20;
 
-    [Fact]
+    [LongFact]
     public async Task Scripts_give_the_recorded_results_of_the_real_library()
     {
         var runs = await Task.WhenAll(Seeds(1, FixedSeeds).Select(static async one => (
