@@ -94,6 +94,10 @@ internal sealed class OperatorScene(
             stage.Moves.TightBroker = null;
             cluster.Machine(tight).LogDisks.ToList().ForEach(static it => it.Volume.Uncrowd());
         }
+        if (task.Danger == Danger.CopiesRotten)
+        {
+            stage.Machines.Rotten.Heal();
+        }
     }
 
     private void BlockRestart()

@@ -14,12 +14,12 @@ namespace Testbed.Sim.Runs;
 internal sealed class RottenCopies(Cluster cluster)
 {
     private readonly StoredBatches _files = new(cluster, cluster.World.Stream("rotten-copies"));
-    private readonly List<StoredPlace> _rotten = [];
+    private readonly List<(StoredPlace Batch, byte[] Sound)> _rotten = [];
     private TopicPartition _partition;
 
     /// <summary>The partition of which no other replica has that batch now; otherwise null.</summary>
     public TopicPartition? Unrepaired =>
-        _rotten.Count > 0 && _rotten.TrueForAll(IsRotten) ? _partition : null;
+        _rotten.Count > 0 && _rotten.TrueForAll(static it => IsRotten(it.Batch)) ? _partition : null;
 
     public void Spoil(int node)
     {
@@ -37,13 +37,23 @@ internal sealed class RottenCopies(Cluster cluster)
                 .ToList();
             if (twins.Count == image.Replicas.Count - 1)
             {
+                _rotten.AddRange(twins.Select(static it => (it, StoredBatches.BytesOf(it))));
                 twins.ForEach(it => _files.Spoil(it, _files.Flipped(it, it.Header.SizeBytes - 1)));
-                _rotten.AddRange(twins);
                 _partition = replica.Name;
                 cluster.World.Trace.Mark(new NodeId(node), "copies-rotten");
                 return;
             }
         }
+    }
+
+    /// <summary>
+    /// Puts the sound bytes back, for a procedure that has stopped before its scrub. A broker that has
+    /// checked the batch just before the damage would serve it to the readers at the end of the run.
+    /// </summary>
+    public void Heal()
+    {
+        _rotten.FindAll(static it => IsRotten(it.Batch)).ForEach(it => _files.Spoil(it.Batch, it.Sound));
+        _rotten.Clear();
     }
 
     private static bool IsRotten(StoredPlace batch) => batch.Disk.Tree.Find(batch.Path) == batch.File

@@ -75,7 +75,7 @@ internal sealed class StoredBatches(Cluster cluster, Prng random)
         cluster.World.Damage.Add(batch.Disk, cluster.World.Now, DamageKind.OneBit, batch.Path);
     }
 
-    private static byte[] BytesOf(StoredPlace batch)
+    public static byte[] BytesOf(StoredPlace batch)
     {
         var bytes = new byte[batch.Header.SizeBytes];
         batch.File.Read(batch.Position, bytes);

@@ -51,6 +51,27 @@ public sealed class FalseAlarmTests
     }
 
     [Fact]
+    public void Damage_that_tries_a_procedure_ends_with_it_also_if_the_procedure_is_refused()
+    {
+        var plan = PlanText.Read("""
+            {
+              "version": 1, "seed": 1, "isStrict": true, "durationMs": 2000,
+              "nodes": [{"id":1,"roles":["broker"],"settings":{"log.scrub.interval.ms":"8000"}}, {"id":2}],
+              "topics": [{"name":"t","replicas":2,"partitions":1}],
+              "clients": [
+                {"kind":"producer","id":101,"topic":"t"},
+                {"kind":"maintainer","id":620,"topic":"t","atMs":1500,
+                 "tasks":[{"procedure":"replace-disk","nodes":[2],"danger":"copies-rotten"}]}]
+            }
+            """);
+        var run = new PlanRun(plan);
+
+        Assert.Null(run.Run().Violation);
+
+        Assert.True(run.World.Trace.Marks.ContainsKey("copies-rotten"));
+    }
+
+    [Fact]
     public void The_store_may_take_minutes_to_become_tidy_with_the_default_interval()
     {
         var plan = PlanText.Read("""
