@@ -41,9 +41,10 @@ internal sealed class RetentionOracle(ExpectedState expected) : IOracle
         expected.Find(partition.Topic)?.Histories.ElementAtOrDefault(partition.Partition)
             ?.OnDeletedBelow(start.Value);
 
+    /// <summary>The histories stay in force after a trial's damage, so they need each deletion.</summary>
     private ExpectedTopic? UncompactedTopicOf(TopicPartition partition) =>
         expected.Find(partition.Topic) is { Histories.Count: > 0, Plan.IsTiered: false } topic
-        && expected.ExcuseFor(topic.Name) == Excuse.None
+        && (!expected.IsDamaged || expected.ExcuseFor(topic.Name) == Excuse.None)
             ? topic
             : null;
 

@@ -72,6 +72,32 @@ public sealed class FalseAlarmTests
     }
 
     [Fact]
+    public void Retention_is_no_loss_after_damage_that_tries_a_procedure()
+    {
+        var plan = PlanText.Read("""
+            {
+              "version": 1, "seed": 1, "isStrict": true, "durationMs": 1000,
+              "nodes": [
+                {"id":1,"roles":["broker"],"settings":{"log.retention.check.interval.ms":"500"}},
+                {"id":2,"settings":{"log.retention.check.interval.ms":"500"}}],
+              "topics": [
+                {"name":"t","replicas":2,"partitions":1,
+                 "configs":{"retention.ms":"39000","segment.ms":"300"}}],
+              "clients": [
+                {"kind":"producer","id":101,"topic":"t"},
+                {"kind":"maintainer","id":620,"topic":"t","atMs":1500,"tasks":[
+                  {"procedure":"replace-disk","nodes":[2],"danger":"copies-rotten"},
+                  {"procedure":"restart","nodes":[1]}, {"procedure":"restart","nodes":[1]}]}]
+            }
+            """);
+        var run = new PlanRun(plan);
+
+        Assert.Null(run.Run().Violation);
+
+        Assert.True(run.World.Trace.Marks.ContainsKey("retention-deleted"));
+    }
+
+    [Fact]
     public void The_store_may_take_minutes_to_become_tidy_with_the_default_interval()
     {
         var plan = PlanText.Read("""
