@@ -19,7 +19,7 @@ public sealed class CaptureBugTests(ITestOutputHelper output)
         { "lsn-as-order", "The input .* was lost" },
     };
 
-    [TheoryWith(Need.Postgres)]
+    [TheoryWith(Need.Long | Need.Postgres)]
     [MemberData(nameof(Bugs))]
     public void The_bug_is_found_and_its_replay_passes_after_the_fix(string way, string verdict)
     {

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Testing.Simulation;
 using Testbed.Testing.Simulation.Search;
+using Testbed.Tests.Shared;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -29,9 +30,9 @@ public sealed class PitfallTests(ITestOutputHelper output)
     /// <summary>These need a late commit, a race, a lost session and a lost response.</summary>
     [TheoryWith(Need.Postgres)]
     [InlineData("late-commit", Lost)]
-    [InlineData("check-then-insert", Repeated)]
-    [InlineData("lost-lock", Repeated, 2_000UL)]
-    [InlineData("retried-commit", Repeated)]
+    [LongData("check-then-insert", Repeated)]
+    [LongData("lost-lock", Repeated, 2_000UL)]
+    [LongData("retried-commit", Repeated)]
     public void The_bug_is_found_and_its_replay_passes_after_the_fix(
         string way, string verdict, ulong firstSeed = CheapSeed)
     {

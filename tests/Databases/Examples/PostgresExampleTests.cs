@@ -23,7 +23,7 @@ public sealed class PostgresExampleTests(ITestOutputHelper output)
     public void The_idempotent_consumer_passes() =>
         Check(typeof(LedgerExample), nameof(LedgerExample.Each_payment_is_booked_once), runs: 8);
 
-    [FactWith(Need.Postgres)]
+    [FactWith(Need.Long | Need.Postgres)]
     public void The_durable_inbox_passes() =>
         Check(typeof(DispatchExample), nameof(DispatchExample.Each_parcel_is_picked_up), runs: 3);
 

@@ -4,6 +4,7 @@ using Confluent.Kafka;
 using Testbed.Testing.Common;
 using Testbed.Testing.Simulation;
 using Testbed.Testing.Simulation.Search;
+using Testbed.Tests.Shared;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -31,8 +32,8 @@ public sealed class MongoBugTests(ITestOutputHelper output)
     /// <summary>These searches end within a few runs. The long tests have all bugs.</summary>
     [TheoryWith(Need.Mongo)]
     [InlineData("forgotten-session", Repeated)]
-    [InlineData("lost-update", Lost)]
-    [InlineData("no-resume-token", Lost)]
+    [LongData("lost-update", Lost)]
+    [LongData("no-resume-token", Lost)]
     public void The_bug_is_found_and_its_replay_passes_after_the_fix(string way, string verdict)
     {
         var found = Failure(way, new() { FirstSeed = 1_000 }) ?? "";

@@ -1,5 +1,6 @@
 using System.Linq;
 using Testbed.Testing.Simulation;
+using Testbed.Tests.Shared;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -13,7 +14,8 @@ public sealed class RedisBugTests(ITestOutputHelper output)
     public static TheoryData<string> Ways => ["expired-lease", "early-mark"];
 
     [TheoryWith(Need.Redis)]
-    [MemberData(nameof(Ways))]
+    [InlineData("early-mark")]
+    [LongData("expired-lease")]
     public void The_bug_is_found_and_its_replay_passes_after_the_fix(string way)
     {
         var search = WalletRun.Of(way, hasBug: true, new() { ShrinkRunsMax = 0 });
