@@ -32,7 +32,7 @@ internal sealed class FormatFlags
 
     public Option<string?> ClusterId { get; } = new("--cluster-id", "-t")
     {
-        Description = "The cluster id. Default: a newly generated id.",
+        Description = "The cluster id. Default: cluster.id, or one derived from static voters, or a new one.",
         HelpName = "id",
     };
 
