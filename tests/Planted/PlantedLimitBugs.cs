@@ -148,8 +148,8 @@ internal static class PlantedLimitBugs
         new("remote-retention-skipped", ["tier-tidy"], [
             new(
                 "engine/Node/Tiers/TierUpkeep.cs",
-                "leader.Wanted.Retained(local, rule)",
-                "leader.Wanted.Retained(local, rule with { DeletesByPolicy = false })"),
+                "Retained(local, log.Settings)",
+                "Retained(local, log.Settings with { IsDeleted = false })"),
         ]),
 
         // An idle partition keeps its active segment beyond local.retention.ms.

@@ -95,7 +95,7 @@ internal static class PlantedReplicationBugs
         new("synced-topic-reported", ["I19"], [
             new(
                 "engine/Node/Placement/DurabilityEvidence.cs",
-                "hasAll || stored?.Files == files",
+                "hasAll || stored?.IsOf(files) == true",
                 "hasAll"),
         ]),
 

@@ -14,6 +14,10 @@ namespace Testbed.Node.Quorum;
 /// </summary>
 internal sealed class QuorumOpening
 {
+    private const string UnknownVotes = $"{QuorumStateText.FileName} cannot be read, so earlier votes are "
+        + "unknown. You may delete it if this is the only controller, or while the others have a leader. "
+        + "Otherwise it must be put back";
+
     private readonly IShard _shard;
     private readonly LogDirectory _logDir;
     private readonly QuorumSettings _settings;
@@ -89,9 +93,7 @@ internal sealed class QuorumOpening
         var (status, saved) = await log.ReadState();
         if (log.Problem is null && saved is null && status != IoStatus.NotFound)
         {
-            return (null, $"{QuorumStateText.FileName} cannot be read, so earlier votes are unknown. You may "
-                + "delete it if this is the only controller, or while the others have a leader. Otherwise it "
-                + "must be put back");
+            return (null, UnknownVotes);
         }
         if (log.Problem is null && log.Start > newest.End)
         {

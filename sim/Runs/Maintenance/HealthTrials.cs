@@ -83,7 +83,7 @@ internal sealed class HealthTrials
             {
                 untilTrue(() => health.BeginWithDamaged(damaged));
                 World.Trace.Mark(new NodeId(damaged), "health-named-damage");
-                TryHarmFiles();
+                TryHarmFiles(until);
                 return;
             }
             untilTrue(() => health.Begin(down: []));
@@ -94,7 +94,7 @@ internal sealed class HealthTrials
                 .Run(rotten, _plan.StopsAfterDamage ? () => Restart(rotten) : null);
             untilTrue(() => health.Begin(down: []));
         }
-        if (TryHarmFiles())
+        if (TryHarmFiles(until))
         {
             return;
         }
@@ -107,22 +107,24 @@ internal sealed class HealthTrials
             untilTrue(EndQuorum);
         }
 
-        bool MayGoOn(int id) => _stage.Members.Contains(id) && health.Client is not null
-            && World.Violation is null && World.Now < until;
+        bool MayGoOn(int id) => MayUse(id, until);
+    }
 
-        bool TryHarmFiles()
+    private bool MayUse(int node, Instant until) => _stage.Members.Contains(node)
+        && _stage.Health.Client is not null && World.Violation is null && World.Now < until;
+
+    private bool TryHarmFiles(Instant until)
+    {
+        if (_plan.HarmedNode is not { } harmed || !MayUse(harmed, until) || _stage.HasColdDrill)
         {
-            if (_plan.HarmedNode is not { } harmed || !MayGoOn(harmed) || _stage.HasColdDrill)
-            {
-                return false;
-            }
-            if (_plan.IsTruncatedFirst)
-            {
-                new TruncationTrial(_stage, _cluster, until).Run(harmed);
-            }
-            new FileTrial(_stage, _cluster, until).Run(harmed);
-            return true;
+            return false;
         }
+        if (_plan.IsTruncatedFirst)
+        {
+            new TruncationTrial(_stage, _cluster, until).Run(harmed);
+        }
+        new FileTrial(_stage, _cluster, until).Run(harmed);
+        return true;
     }
 
     private void Restart(int node)
