@@ -117,7 +117,8 @@ internal static class HealthRules
                 ClusterProblem.UnderMinIsr,
                 "below min.insync.replicas",
                 $"They refuse writes with acks=all. {Start}",
-                (topic, it) => it.Isr.Count < minimums.GetValueOrDefault(topic)),
+                (topic, it) =>
+                    it.Isr.Count < int.Min(minimums.GetValueOrDefault(topic) ?? 0, it.Replicas.Count)),
             Find(
                 ClusterProblem.UnderReplicated,
                 "under-replicated",

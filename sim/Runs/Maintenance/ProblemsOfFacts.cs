@@ -31,10 +31,9 @@ internal sealed class ProblemsOfFacts(MaintenanceStage stage, Cluster cluster)
     private static bool IsShort(PartitionImage partition) =>
         partition.Isr.Count < partition.Replicas.Except(partition.AddingReplicas).Count();
 
-    /// <summary>A topic whose replicas are all in sync takes writes with any minimum.</summary>
+    /// <summary>A partition whose replicas are all in sync takes writes with any minimum.</summary>
     private bool IsBelowMinimum(TopicImage topic, PartitionImage partition) =>
-        topic.Partitions.Any(static it => it.Isr.Count < it.Replicas.Count)
-        && partition.Isr.Count < stage.Stops.MinIsrOf(topic);
+        partition.Isr.Count < int.Min(stage.Stops.MinIsrOf(topic), partition.Replicas.Count);
 
     private string? Mistake(HealthCheck check, string kind, Func<TopicImage, PartitionImage, bool> has)
     {
