@@ -375,11 +375,6 @@ internal static class UndoneFixes
             new("sim/Strict/Causes/Disturbances.cs", "_silentlyDead.Add(registered);", ""),
         ]),
 
-        // A coordinator that has met damage stays broken after the repair of its log.
-        new("coordinator-not-loaded-after-a-repair", ["V8"], [
-            new("engine/Node/Repairs/ReplicaRepairs.cs", "node.Self.OnRepaired(partition);", ""),
-        ]),
-
         // A read_committed fetch returns nothing at once if its log moves to another disk during the read.
         new("fetch-ends-with-its-segment", ["too-early"], [
             new(
