@@ -1,7 +1,9 @@
 using System;
 using System.Diagnostics;
 using System.IO;
+using System.Text.RegularExpressions;
 using System.Threading.Tasks;
+using Testbed.Node.Metadata;
 using Testbed.Tests.Shared;
 using Xunit;
 
@@ -87,6 +89,16 @@ public sealed class FilesIdentityTests : IDisposable
         var before = await CreationId();
         await Run(command);
         Assert.Equal(isSame, before == await CreationId());
+    }
+
+    [Fact]
+    public async Task The_files_of_a_killed_broker_of_release_7_are_no_copy()
+    {
+        var id = Regex.Replace(await FilesId(), @"\+[0-9.]+", "", RegexOptions.NonBacktracking);
+        await File.WriteAllTextAsync(Path.Combine(_data, IncarnationFile.FileName), $"7 boot mount {id}");
+        await using var shard = new TestShard(portable: false, _data);
+
+        Assert.Equal((7, false), await shard.Work(static s => IncarnationFile.Read(s.Disks[0])));
     }
 
     public void Dispose() => _directory.Dispose();

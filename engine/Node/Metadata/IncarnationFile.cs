@@ -16,8 +16,8 @@ namespace Testbed.Node.Metadata;
 /// backup changes an id, so the shutdown counts as unclean.
 /// </summary>
 /// <remarks>
-/// The id of the files consists of the inodes and creation times of meta.properties and .kept-numbers, and
-/// the ctime of the former. It changes when cp -a, rsync or a Btrfs snapshot replaces the files.
+/// The id of the files consists of the inodes of meta.properties and .kept-numbers, the ctime of the former
+/// and the creation time of the latter. It changes when cp -a, rsync or a Btrfs snapshot replaces the files.
 /// </remarks>
 internal static class IncarnationFile
 {
@@ -79,12 +79,19 @@ internal static class IncarnationFile
         var (_, text) = await AtomicText.Read(disk, FileName);
         return text?.Split(' ') is [var number, _, _, ..]
             && long.TryParse(number, CultureInfo.InvariantCulture, out var epoch)
-                ? (epoch, !text.EndsWith(await disk.FilesId(), StringComparison.Ordinal))
+                ? (epoch, !text.EndsWith(await FilesOf(disk), StringComparison.Ordinal))
                 : (NoEpoch, false);
     }
 
     private static async EngineTask<string> CacheOf(IShard shard, IDisk disk) =>
-        $"{shard.BootId} {disk.MountId} {await disk.FilesId()}";
+        $"{shard.BootId} {disk.MountId} {await FilesOf(disk)}";
+
+    /// <summary>
+    /// Leaves out the creation time after the plus sign. The ctime shows a copy too, and release 7 writes and
+    /// expects the id without it.
+    /// </summary>
+    private static async EngineTask<string> FilesOf(IDisk disk) =>
+        string.Join('-', (await disk.FilesId()).Split('-').Select(static part => part.Split('+')[0]));
 
     /// <summary>
     /// Returns the file's epoch if its ids still match; otherwise -1. Files from older Testbed releases have
