@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using Testbed.Net;
 using Testbed.Node.Settings;
+using Testbed.Operations;
 using Testbed.Server.Monitoring;
 
 namespace Testbed.Runner.Commands.Nodes;
@@ -29,6 +30,13 @@ internal static class NewClusterId
         if (controller.Node == settings.NodeId)
         {
             return ClusterFolder.NewId();
+        }
+        using (var security = new SecurityProvider(static _ => { }))
+        {
+            if (security.Load(settings.Security) is { } error)
+            {
+                throw new CommandException(error.Message, ExitCode.Usage);
+            }
         }
         log.Say(
             LogLevel.Information,

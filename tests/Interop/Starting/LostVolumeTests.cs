@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
@@ -29,7 +30,18 @@ public sealed class LostVolumeTests
         Assert.DoesNotContain("could not rejoin", broker.Log);
     }
 
-    private Task<BrokerProcess> Start(int id)
+    [Fact]
+    public async Task A_broker_without_its_keys_says_so_instead_of_waiting_for_the_id()
+    {
+        string[] tls =
+            ["listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:SSL", "ssl.keystore.location=no.p12"];
+
+        var error = await Assert.ThrowsAnyAsync<Exception>(() => Start(2, tls));
+
+        Assert.Contains("no.p12", error.Message);
+    }
+
+    private Task<BrokerProcess> Start(int id, params string[] settings)
     {
         var variables = new Dictionary<string, string>
         {
@@ -40,6 +52,6 @@ public sealed class LostVolumeTests
         var controller = id == 1 ? $",CONTROLLER://{_host}:19191" : "";
         return BrokerProcess.StartAt(
             command => command with { Environment = command.Environment.Concat(variables).ToDictionary() },
-            [$"node.id={id}", $"listeners=PLAINTEXT://{_host}:1909{id}{controller}"]);
+            [$"node.id={id}", $"listeners=PLAINTEXT://{_host}:1909{id}{controller}", .. settings]);
     }
 }
