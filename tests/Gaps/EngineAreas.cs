@@ -4,7 +4,7 @@ using System.Linq;
 
 namespace Testbed.Tests.Gaps;
 
-/// <summary>Groups the source files of engine/Node and engine/Log by subject.</summary>
+/// <summary>Groups the source files of engine/Node, engine/Log and engine/Maintenance by subject.</summary>
 internal static class EngineAreas
 {
     /// <summary>Code that parses settings or reports to people. No promise depends on it.</summary>
@@ -23,7 +23,7 @@ internal static class EngineAreas
         ("streams", ["Node/Groups/Streams"]),
         ("groups", ["Node/Groups", "Node/Coordinators", "Node/Requests/Groups"]),
         ("transactions", ["Node/Transactions", "Node/Requests/Transactions", "Log/Producers"]),
-        ("maintenance", ["Node/Maintenance"]),
+        ("maintenance", ["Maintenance"]),
         ("recovery", ["Log/Recovery", "Log/Checkpoints"]),
         ("compaction", ["Log/Cleaning", "Log/Swapping"]),
         (Tools, [

@@ -26,6 +26,10 @@ public sealed class GapsProgramTests
     }
 
     [Fact]
+    public void Each_project_that_gets_mutants_has_an_area() => Assert.All(
+        MutantSample.Rooms, static room => Assert.Contains(EngineAreas.Of($"{room}Any.cs"), EngineAreas.All));
+
+    [Fact]
     public async Task A_path_outside_the_engine_is_refused() =>
         Assert.Contains("--in 'sim' is no file", await Run($"mutants {OneRun} --in sim", ExitCode.Failed));
 

@@ -10,7 +10,7 @@ namespace Testbed.Tests.Gaps;
 /// <summary>Draws mutants of engine/Node and engine/Log, and compiles them into one copy.</summary>
 internal static class MutantSample
 {
-    private static readonly string[] Rooms = ["engine/Log/", "engine/Node/", "engine/Maintenance/"];
+    public static readonly string[] Rooms = ["engine/Log/", "engine/Node/", "engine/Maintenance/"];
 
     /// <summary>
     /// A mutant's chance depends only on its own text, so a sample stays nearly the same as the code changes.
