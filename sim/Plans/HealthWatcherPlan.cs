@@ -16,7 +16,7 @@ internal sealed record HealthWatcherPlan : OperatorPlan
     /// <summary>Freezes the sick broker's process instead.</summary>
     public bool IsFrozen { get; init; }
 
-    /// <summary>Only slows the sick broker's disks, and slightly those of another broker.</summary>
+    /// <summary>Only slows the sick broker's disks, and slightly those of the others.</summary>
     public bool IsSlow { get; init; }
 
     /// <summary>A second broker is sick at the same time, if the cluster can spare it.</summary>

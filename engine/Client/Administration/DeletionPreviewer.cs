@@ -59,7 +59,7 @@ internal sealed class DeletionPreviewer(ClusterClient cluster)
     }
 }
 
-/// <summary>What a change of settings would delete in one partition.</summary>
+/// <summary>The records that a change of settings would delete in one partition.</summary>
 /// <param name="Topic">Empty if the user may not see the topic.</param>
 /// <param name="Partition">The partition's index.</param>
 /// <param name="StartOffset">The first offset that retention would delete; -1 if no broker can tell.</param>
