@@ -121,6 +121,9 @@ internal sealed record BackupTakerPlan : OperatorPlan
     /// <summary>The throttle. A low one lets compaction, retention and elections overtake a backup.</summary>
     public long BytesPerSecond { get; init; } = long.MaxValue;
 
-    /// <summary>If true, the store of the backups fails and loses objects during the workload.</summary>
+    /// <summary>
+    /// If true, the store of the backups fails, is damaged and returns wrong bytes during the workload. A job
+    /// may then also be paused while a second one runs.
+    /// </summary>
     public bool HasStoreFaults { get; init; }
 }

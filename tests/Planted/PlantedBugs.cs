@@ -37,7 +37,8 @@ internal static class PlantedBugs
         .. PlantedShardBugs.All, .. PlantedRegistryBugs.All,
         .. PlantedStrictBugs.All, .. PlantedAdminBugs.All, .. PlantedOperatorBugs.All,
         .. PlantedTrackerBugs.All,
-        .. PlantedProcedureBugs.All, .. PlantedSicknessBugs.All,
+        .. PlantedProcedureBugs.All,
+        .. PlantedBackupBugs.All, .. PlantedSicknessBugs.All,
     ];
 
     private static IReadOnlyList<PlantedBug> OfBroker { get; } =

@@ -53,9 +53,9 @@ internal static class PlantedTrackerBugs
         // without the later records (osodevops/kafka-backup#139).
         new("backup-ends-at-empty-batch", ["V13", "V14"], [
             new(
-                "engine/Maintenance/Backups/PartitionCopy.cs",
-                "if (batch.BaseOffset.Value >= cut.Ends.EndOffset)",
-                "if (batch.BaseOffset.Value >= cut.Ends.EndOffset || BinaryPrimitives"
+                "engine/Maintenance/Backups/Making/PartitionCopy.cs",
+                "if (batch.BaseOffset.Value >= ends.EndOffset)",
+                "if (batch.BaseOffset.Value >= ends.EndOffset || BinaryPrimitives"
                     + ".ReadInt32BigEndian(bytes.Span[BatchLayout.RecordsCount..]) == 0)"),
         ]) { Replicas = 3 },
 
@@ -63,18 +63,19 @@ internal static class PlantedTrackerBugs
         // so one lost object spoils all later backups (restic#2827).
         new("backup-builds-on-lost-object", ["V13"], [
             new(
-                "engine/Maintenance/Backups/LiveBackup.cs",
-                "!CopiesAll && it.Objects.All(one => present.Contains(new(one.Key, one.SizeBytes)))",
-                "!CopiesAll"),
+                "engine/Maintenance/Backups/Making/BackupBasis.cs",
+                "if (bytes.IsEmpty)",
+                "if (bytes.IsEmpty && writer.Store.SizeOf(it.Piece.Range.Key) > 0)"),
+            new("engine/Maintenance/Backups/Making/Repacking.cs", "!= packs.SizeOf", "< packs.SizeOf"),
         ]) { Replicas = 3 },
 
         // A restore reports success without syncing its segments, so a power loss soon afterwards takes
         // restored records (ClickHouse#111321, rocksdb#8500).
         new("restore-without-sync", ["V14"], [
             new(
-                "engine/Maintenance/Backups/ReplicaRestore.cs",
-                "Require(disk, (await disk.Sync(file!)).Status);",
-                ""),
+                "engine/Maintenance/Backups/Restoring/ReplicaRestore.cs",
+                "file => log.Disk.Sync(file)",
+                "file => log.Disk.Read(file, 0, new byte[1])"),
         ]) { Replicas = 3 },
 
         // The health check counts the new replicas of a move as missing, and so calls a healthy partition

@@ -9,15 +9,17 @@ internal static class StoreCalls
 {
     private const int DeletionsAtOnce = 16;
 
-    /// <summary>Joins all pages of a listing.</summary>
+    /// <summary>Joins all pages of a listing. Only with retries does it ask for a page again.</summary>
     public static async EngineTask<StoreListing> ListAll(
-        this IObjectStore store, StoreEntryKind kind, string folder)
+        this IObjectStore store, StoreEntryKind kind, string folder, StoreRetries? retries = null)
     {
         var entries = new List<StoreEntry>();
         string? page = null;
         do
         {
-            var listing = await store.List(kind, folder, page);
+            var listing = retries is null
+                ? await store.List(kind, folder, page)
+                : await retries.Send(() => store.List(kind, folder, page), static it => it.Result);
             if (!listing.Result.IsOk)
             {
                 return listing;
@@ -46,6 +48,6 @@ internal static class StoreCalls
         return result;
     }
 
-    private static EngineOp<StoreResult> Remove(this IObjectStore store, StoreEntry entry) =>
+    public static EngineOp<StoreResult> Remove(this IObjectStore store, StoreEntry entry) =>
         entry.UploadId is { } id ? store.AbortUpload(new(entry.Key, id)) : store.Delete(entry.Key);
 }

@@ -15,11 +15,15 @@ internal sealed class StoreRetries(IShard shard, Func<bool> isWanted)
     public long PauseMaxMs { get; init; } = 2_000;
 
     /// <summary>Returns the result of the last attempt.</summary>
-    public async EngineTask<StoreResult> Send(Func<EngineOp<StoreResult>> request)
+    public EngineTask<StoreResult> Send(Func<EngineOp<StoreResult>> request) =>
+        Send(request, static it => it);
+
+    /// <summary>The same for a response that contains its result.</summary>
+    public async EngineTask<T> Send<T>(Func<EngineOp<T>> request, Func<T, StoreResult> resultOf)
     {
         var pause = new DoublingPause(FirstPauseMs, PauseMaxMs);
         var result = await request();
-        for (var attempt = 1; result.IsTransient && attempt < AttemptsMax && isWanted(); attempt++)
+        for (var count = 1; resultOf(result).IsTransient && count < AttemptsMax && isWanted(); count++)
         {
             await shard.Delay(pause.NextMs());
             if (isWanted())

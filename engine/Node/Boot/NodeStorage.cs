@@ -4,6 +4,7 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Logs;
 using Testbed.Node.Metadata;
+using Testbed.Node.Quorum;
 using Testbed.Node.Serving;
 using Testbed.Node.Settings;
 
@@ -87,6 +88,7 @@ internal sealed class NodeStorage(NodeContext node)
         Directories = [.. All.Where(one => one.Disk.Name != node.Settings.SeparateMetadataDirectory)];
         _ = new FailedDirectories(node.Shard, All);
         OnFound(metadata);
+        node.RestoredMs = RestoredIds.Has(node.ClusterId) ? await FormattedMs(metadata.Disk) : null;
         foreach (var directory in All.Where(static directory => !directory.IsOffline))
         {
             directory.Room.Keep(node.Settings.Values.Get(Setting.Log.DirReserveBytes));
@@ -106,6 +108,14 @@ internal sealed class NodeStorage(NodeContext node)
             : (PreviousEpoch, false);
         StoredEpoch = isCopy ? LastEpoch : start.BrokerEpoch;
         return problem ?? MissingLogDirectory();
+    }
+
+    private async EngineTask<long> FormattedMs(IDisk disk)
+    {
+        var listing = await disk.List("");
+        return listing.Names.ToList().IndexOf(MetaProperties.FileName) is >= 0 and var index
+            ? listing.ModifiedMs[index]
+            : node.Shard.WallMs;
     }
 
     private void OnFound(MetadataDirectory metadata)

@@ -173,9 +173,13 @@ internal sealed class GroupCoordinator : IMetadataWatcher, IWork
             {
                 await _node.Shard.Yield();
             }
-            if (partition.Led.IsLoaded && partition.MayChange())
+            if (partition.Led.IsLoaded && partition.MayChange()
+                && !_node.WasRestoredWithin(partition.Groups.OffsetsRetentionMs))
             {
-                partition.Groups.Expire();
+                if (partition.Groups.Expire())
+                {
+                    _node.Shard.Trace.Mark("group-offsets-expired");
+                }
                 partition.Watcher?.OnStep(partition, GroupCause.Expiry);
             }
         }

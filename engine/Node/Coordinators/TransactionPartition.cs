@@ -147,7 +147,7 @@ internal sealed class TransactionPartition : ICoordinatorPartition, IWork
         else if (_partition.HasEnoughInSync)
         {
             var idleMs = _node.Settings.Values.Get(Setting.Transaction.TransactionalIdExpirationMs);
-            foreach (var id in Table.IdleSince(_shard.WallMs - idleMs))
+            foreach (var id in _node.WasRestoredWithin(idleMs) ? [] : Table.IdleSince(_shard.WallMs - idleMs))
             {
                 _shard.Trace.Mark("transactional-id-expired");
                 Write(id, null);

@@ -145,17 +145,21 @@ internal sealed class GroupTable
         _host.Write(group.Members.Delete(), whenCommitted);
     }
 
+    public long OffsetsRetentionMs => _terms.OffsetsRetentionMs;
+
     /// <summary>
     /// Deletes offsets that have exceeded offsets.retention.minutes, and empty groups that have no offsets
     /// left. Skips groups with offsets in an open transaction, because a tombstone would cancel those too.
-    /// Share groups never expire, as in Kafka.
+    /// Share groups never expire, as in Kafka. Returns true if an offset has expired.
     /// </summary>
-    public void Expire()
+    public bool Expire()
     {
+        var hasExpired = false;
         var expiring = _groups.Values.Where(static one => one.Members is not ShareMembers);
         foreach (var group in expiring.Where(one => Pending.Of(one.Id).Count == 0).ToList())
         {
-            var expired = group.Offsets.Expired(group.Expiry(_terms.OffsetsRetentionMs));
+            var expired = group.Offsets.Expired(group.Expiry(OffsetsRetentionMs));
+            hasExpired |= expired.Count > 0;
             if (group.Members.IsEmpty && expired.Count == group.Offsets.Count)
             {
                 Delete(group, static _ => { });
@@ -165,6 +169,7 @@ internal sealed class GroupTable
                 Offsets.Drop(group, expired);
             }
         }
+        return hasExpired;
     }
 
     /// <summary>Returns null if the id belongs to another group type, or is unused and stays so.</summary>

@@ -103,8 +103,10 @@ internal sealed class LogCleaning(NodeContext node)
     {
         var log = partition.Log;
         (_running, _repairCount) = (log, node.Repairs.RepairCount(partition.Id));
-        return log.Compaction.Run(
-            range, SettingsOf(log), partition.AdvanceCompactedByAll(), node.Shard.WallMs);
+        var compactedByAll = partition.AdvanceCompactedByAll();
+        var removableBelow =
+            node.WasRestoredWithin(log.Settings.DeleteRetentionMs) ? default : compactedByAll;
+        return log.Compaction.Run(range, SettingsOf(log), removableBelow, node.Shard.WallMs);
     }
 
     private void OnEnded(Partition partition)
@@ -139,6 +141,7 @@ internal sealed class LogCleaning(NodeContext node)
             if (!partition.Log.Settings.IsCompacted
                 || partition.IsRemoved
                 || IsPaused
+                || node.WasRestoredWithin(partition.Log.Settings.MinCompactionLagMs)
                 || passedOver.Contains(partition.Name))
             {
                 continue;

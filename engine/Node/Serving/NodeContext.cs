@@ -163,6 +163,15 @@ internal sealed class NodeContext
     /// <summary>Whether the coordinators' topics sync, whatever log.durability says.</summary>
     internal bool SyncsCoordinatorState { get; set; }
 
+    /// <summary>In a cluster that began with a backup, the time at which this node was formatted.</summary>
+    internal long? RestoredMs { get; set; }
+
+    /// <summary>
+    /// Whether a timer of this length must wait. The times in a restored cluster's logs are as old as its
+    /// backup, and nothing may expire for that reason before the clients could return.
+    /// </summary>
+    internal bool WasRestoredWithin(long timerMs) => Shard.WallMs - RestoredMs < timerMs;
+
     /// <summary>Returns a topic's effective settings, which are cached until they change.</summary>
     public TopicSettings SettingsOf(string topic)
     {

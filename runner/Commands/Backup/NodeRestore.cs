@@ -25,20 +25,25 @@ internal sealed class NodeRestore(
     public RestoredCluster Cluster => cluster;
 
     /// <param name="store">The flags that name the backup.</param>
+    /// <param name="choice">The parts of the backup to restore.</param>
     /// <param name="brokers">The brokers of the new cluster, as in 1,2,3 or 1:east,2:west.</param>
     /// <param name="parsed">The command line.</param>
     /// <param name="cancel">Interrupts the reading.</param>
     public static async Task<NodeRestore> Read(
-        BackupStoreFlags store, string brokers, ParseResult parsed, CancellationToken cancel)
+        BackupStoreFlags store,
+        RestoreChoice choice,
+        string brokers,
+        ParseResult parsed,
+        CancellationToken cancel)
     {
         var (racks, access, id) = (RacksOf(brokers), store.Access(parsed), parsed.GetValue(store.Id));
         await using var session = new StoreSession(access);
         var cluster = await session.Run(
             async (shard, objects) =>
             {
-                var backups = new BackupStore(shard, objects);
-                var manifest = await backups.Manifest(id);
-                return new RestoredCluster(manifest, await backups.Read(manifest.Metadata), racks);
+                var backups = await BackupStore.Open(new(shard, objects));
+                var manifest = await backups.ManifestToRestore(id);
+                return new RestoredCluster(manifest, await backups.Metadata(manifest), racks, choice);
             },
             cancel);
         return new(cluster, access, racks);
@@ -74,6 +79,10 @@ internal sealed class NodeRestore(
         }
         output.WriteLine($"restored backup {cluster.Manifest.Id} as cluster {cluster.Id}: "
             + $"{replicas.ReplicaCount} replicas, {replicas.TotalBytes / 1e6:F1} MB");
+        foreach (var same in cluster.Settings.GroupBy(static it => $"{it.Name}={it.Value}"))
+        {
+            output.WriteLine($"kept {same.Key} of the former brokers as a setting of {same.Count()} topics");
+        }
         return null;
 
         async EngineTask<string?> Work(IShard shard)
@@ -87,7 +96,7 @@ internal sealed class NodeRestore(
                 {
                     return refusal;
                 }
-                await replicas.Run(new BackupStore(shard, objects), disks);
+                await replicas.Run(new(shard, objects), disks);
                 return null;
             }
             catch (MaintenanceException error)

@@ -41,7 +41,8 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
     {
         if (parsed.GetValue(flags.Brokers) is { } brokers)
         {
-            _restore = await NodeRestore.Read(flags.Backup, brokers, parsed, cancel);
+            var parts = flags.RestoredParts(parsed);
+            _restore = await NodeRestore.Read(flags.Backup, parts, brokers, parsed, cancel);
         }
         return await Run();
     }

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Linq;
+using Testbed.Maintenance.Backups;
 using Testbed.Node.Controller;
 using Testbed.Operations;
 using Testbed.Runner.Commands.Backup;
@@ -26,6 +27,14 @@ internal sealed class FormatFlags
     {
         Description = "Another level for one feature. May be repeated.",
         HelpName = "name=level",
+    };
+
+    private readonly TopicChoiceFlags _topics = new();
+
+    private readonly Option<string[]> _emptied = new("--empty-partition")
+    {
+        Description = "Restores these partitions without their records, as in orders-3.",
+        HelpName = "name,...",
     };
 
     public StartFlags Node { get; } = new();
@@ -78,6 +87,9 @@ internal sealed class FormatFlags
         Description = "All brokers of the restored cluster, as in 1,2,3, or with racks 1:east,2:west.",
         HelpName = "ids",
     };
+
+    public RestoreChoice RestoredParts(ParseResult parsed) =>
+        new(_topics.Read(parsed), TopicChoiceFlags.NamesOf(parsed, _emptied));
 
     /// <summary>Returns the credentials of --add-scram as metadata records.</summary>
     public List<IMetadataRecord> Users(ParseResult parsed) =>
@@ -136,11 +148,12 @@ internal sealed class FormatFlags
         command.Add(InitialControllers);
         command.Add(NoInitialControllers);
         command.Add(AcceptMetadataLoss);
-        Array.ForEach<Option>([Backup.Url, Backup.Id, Backup.Config, Brokers], command.Add);
+        Option[] ofRestore = [Backup.Id, Backup.Config, Brokers, _topics.Named, _topics.Excluded, _emptied];
+        Array.ForEach([Backup.Url, .. ofRestore], command.Add);
         command.Validators.Add(result =>
         {
             FlagRules.Require(result, Brokers, Backup.Url);
-            foreach (var flag in (Option[])[Backup.Id, Backup.Config, Brokers])
+            foreach (var flag in ofRestore)
             {
                 FlagRules.Allow(result, flag, Backup.Url);
             }

@@ -10,7 +10,11 @@ internal static class BackupDraw
     private const int Taker = 624;
 
     public static RequiredMark[] Marks =>
-        [new("backup-made", 500), new("backup-cut-repeated", 1_000), new("backup-restored", 500)];
+    [
+        new("backup-made", 500), new("backup-cut-repeated", 1_000), new("backup-restored", 500),
+        new("backup-lease-lost", 1_000), new("backup-object-replaced", 1_000),
+        new("backup-piece-moved", 1_000),
+    ];
 
     /// <summary>A restore of the disks takes back what the cluster has committed.</summary>
     public static Plan AddTo(Plan plan, Prng random)

@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Runtime.InteropServices;
@@ -26,13 +25,10 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
 {
     public const string PromiseId = "V13";
 
-    private const int KeptCount = 2;
-
-    private readonly SimStore _store = new(cluster.World);
+    private readonly BackupStoreTrial _store = new(cluster.World);
     private readonly Dictionary<TopicPartition, PartitionFacts> _facts = [];
-    private readonly SortedSet<string> _lost = new(StringComparer.Ordinal);    // keys of objects
+    private readonly List<BackupManifest> _made = [];
     private long _commitCount;
-    private int _madeCount;
 
     /// <summary>The reason why no backup has been made since the faults; null once one has.</summary>
     public string? Owed { get; private set; } = "it has not begun";
@@ -66,67 +62,92 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
     public async EngineTask Run(ClientContext client, BackupTakerPlan plan)
     {
         var random = client.Shard.Random("backups");
-        var store = new BackupStore(client.Shard, _store.Connect(World.Node(client.Node).Shard!));
         while (Owed is not null)
         {
             await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
             var isLast = !client.Expected.IsWorkTime;
-            Disturb(random, isWanted: plan.HasStoreFaults && !isLast);
-            try
+            var hasFaults = plan.HasStoreFaults && !isLast;
+            _store.Disturb(hasFaults);
+            if (isLast)
             {
-                var (before, logs) = (cluster.NewestMetadata, new BackupsMatchLogs(cluster));
-                var backup = new LiveBackup(new ClusterQueries(client.Cluster), store)
-                {
-                    BytesPerSecond = isLast ? long.MaxValue : plan.BytesPerSecond,
-                    WaitMs = 5_000,
-                };
-                var made = await backup.Run();
-                World.Trace.Mark(client.Node, "backup-made");
-                Check(FlawOf(new(made, _store.Bucket, before, cluster.NewestMetadata), logs));
-                await store.KeepNewest(KeptCount);
-                Last = new(await store.Manifest(null), _store.Bucket, before, cluster.NewestMetadata);
-                Check(FlawOfStore(made));
-                Owed = isLast ? null : "it has not ended";
+                await _store.AwaitRest(client.Shard);
             }
-            catch (MaintenanceException error)
+            var bytesPerSecond = isLast ? long.MaxValue : plan.BytesPerSecond;
+            var overlaps = hasFaults && random.Chance(1, 2);
+            var first = RunJob(client, bytesPerSecond, isPaused: overlaps, isMisled: hasFaults);
+            if (overlaps)
             {
-                Owed = error.Message;
-                var isUnexplained = error.Cause == StopCause.StoreFailed && _store.Troubles is [];
-                Check(isUnexplained ? $"fails: {error.Message}" : null);
+                await client.Shard.Delay(random.Below(BackupStoreTrial.LeaseMs));
+                await RunJob(client, bytesPerSecond, isPaused: random.Chance(1, 4), isMisled: false);
             }
+            var problem = await first;
+            Check(client, _store.FlawAtRest(_made));
+            Check(client, isLast && problem is null ? _store.FlawAfterPruning() : null);
+            Owed = problem ?? (isLast ? null : "it has not ended");
+        }
+    }
+
+    private static void Check(ClientContext client, string? flaw) =>
+        client.Check(flaw is null ? null : new(PromiseId, $"a backup {flaw}"));
+
+    /// <summary>Returns null if the job has made a complete backup, and otherwise the reason.</summary>
+    private async EngineTask<string?> RunJob(
+        ClientContext client, long bytesPerSecond, bool isPaused, bool isMisled)
+    {
+        var store = _store.Connect(World.Node(client.Node).Shard!, isPaused, isMisled);
+        var (before, logs) = (cluster.NewestMetadata, new BackupsMatchLogs(cluster));
+        var options = new BackupOptions
+        {
+            BytesPerSecond = bytesPerSecond,
+            WaitMs = 5_000,
+            LeaseMs = BackupStoreTrial.LeaseMs,
+            Retention = new(BackupStoreTrial.KeptCount),
+        };
+        try
+        {
+            var job = new LiveBackup(new(client.Cluster), new(client.Shard, store), options) { Made = Made };
+            var report = await job.Run();
+            return report.PruningProblem is { } problem ? Explain(problem)
+                : report.Backup.Lacks is [var first, ..] ? $"it lacks {first}"
+                : null;
+        }
+        catch (MaintenanceException error)
+        {
+            return Explain(error);
         }
 
-        void Check(string? flaw) => client.Check(flaw is null ? null : new(PromiseId, $"a backup {flaw}"));
+        void Made(BackupManifest made)
+        {
+            World.Trace.Mark(client.Node, made.Lacks.Any() ? "backup-incomplete" : "backup-made");
+            Last = new(made, _store.Bucket, before, cluster.NewestMetadata);
+            Check(client, FlawOf(Last, logs));
+            if (_made is [] && isMisled)
+            {
+                _store.AddFormerCluster(made.ClusterId);
+            }
+            _made.Add(made);
+        }
+
+        string Explain(MaintenanceException error)
+        {
+            var isUnexplained = error.Cause == StopCause.StoreFailed && !_store.IsTroubled;
+            Check(client, isUnexplained ? $"fails: {error.Message}" : null);
+            return error.Message;
+        }
     }
 
     private PartitionFacts FactsOf(TopicPartition partition) =>
         CollectionsMarshal.GetValueRefOrAddDefault(_facts, partition, out _) ??= new();
 
-    /// <summary>Lets the store fail during the next backup, or lose an object before it.</summary>
-    private void Disturb(Prng random, bool isWanted)
-    {
-        _store.Troubles.Clear();
-        if (isWanted && random.Chance(1, 2))
-        {
-            var effect = random.Chance(1, 2) ? StoreEffect.Failing : StoreEffect.Full;
-            _store.Troubles.Add(new(static _ => true, effect, (int)random.Between(5, 40), 0));
-        }
-        else if (isWanted && random.Shuffled(_store.Bucket.KeysIn("topics/")) is [var key, ..])
-        {
-            _store.Bucket.Delete(key);
-            _lost.Add(key);
-        }
-    }
-
     private string? FlawOf(SavedBackup backup, BackupsMatchLogs logs)
     {
         World.Promises.Count(PromiseId);
         var partitions = backup.Manifest.Partitions;
-        if (backup.Manifest.Objects.FirstOrDefault(it => !backup.Bucket.Objects.ContainsKey(it.Key))
-            is { } lost)
+        if (FlawOfObjects(backup) is { } flaw)
         {
-            return $"relies on the missing object {lost.Key}";
+            return flaw;
         }
+        var copied = partitions.Where(static it => it.Problem is null).ToList();
         var omitted =
             from topic in backup.Before.Topics
             where backup.After.Topic(topic.Id) is not null
@@ -134,24 +155,29 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
             where !partitions.Any(it => it.TopicId == topic.Id && it.Name.Partition == partition.Index)
             select $"lacks {topic.Name}-{partition.Index}";
         var flaws =
-            from saved in partitions
+            from saved in copied
             let batches = backup.BatchesOf(saved)
             select FlawOf(saved, batches) ?? logs.FlawOf(saved, batches);
-        return SplitOf([.. partitions.Where(it => !FactsOf(it.Name).HasGoneBack)])
+        return SplitOf([.. copied.Where(it => !FactsOf(it.Name).HasGoneBack)])
             ?? omitted.Concat(flaws).OfType<string>().FirstOrDefault();
     }
 
-    /// <summary>The newest backups stay, each with all its objects.</summary>
-    private string? FlawOfStore(BackupManifest made)
+    /// <summary>Other bytes in an object would outlive the last backup that has them.</summary>
+    private static string? FlawOfObjects(SavedBackup backup)
     {
-        var kept = _store.Bucket.KeysIn("backups/")
-            .Select(key => BackupManifest.TryParse(_store.Bucket.Objects[key])!).ToList();
-        var missing = kept.SelectMany(static it => it.Objects).Select(static it => it.Key)
-            .Where(key => !_store.Bucket.Objects.ContainsKey(key) && !_lost.Contains(key));
-        _madeCount++;
-        return !Last!.Manifest.Write().SequenceEqual(made.Write()) ? "is not the newest one in its store"
-            : kept.Count > KeptCount || kept.Count < int.Min(KeptCount, _madeCount) ? $"keeps {kept.Count}"
-            : missing.Select(static key => $"deletes {key}, which a kept backup needs").FirstOrDefault();
+        foreach (var ranges in backup.Manifest.Ranges.GroupBy(static it => it.Key))
+        {
+            if (!backup.Bucket.Objects.TryGetValue(ranges.Key, out var bytes)
+                || ranges.Any(it => it.End > bytes.Length || Crc32C.Of(backup.BytesOf(it)) != it.Crc))
+            {
+                return $"relies on the missing or damaged object {ranges.Key}";
+            }
+            if (ranges.Sum(static it => it.SizeBytes) != bytes.Length)
+            {
+                return $"holds on to {ranges.Key}, which has records that are not in the backup";
+            }
+        }
+        return null;
     }
 
     private string? SplitOf(List<SavedPartition> all)
@@ -178,6 +204,10 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
             if (baseOffset < next || end > saved.End)
             {
                 return $"has offset {baseOffset} of {saved.Name} twice, or beyond its cut";
+            }
+            if (end <= saved.Start)
+            {
+                return $"has the deleted offset {baseOffset} of {saved.Name}";
             }
             if (!facts.IsCompacted
                 && (baseOffset > next

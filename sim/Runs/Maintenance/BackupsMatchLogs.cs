@@ -16,6 +16,7 @@ internal sealed class BackupsMatchLogs
 {
     private readonly Cluster _cluster;
     private readonly Dictionary<TopicPartition, (AuditedReplica Leader, int Epoch, Offset Start)> _began = [];
+    private readonly Dictionary<TopicPartition, (SortedSet<Offset> Kept, Offset End)> _compacted = [];
 
     public BackupsMatchLogs(Cluster cluster)
     {
@@ -29,6 +30,10 @@ internal sealed class BackupsMatchLogs
                     is { Partition.IsLeader: true } leader)
                 {
                     _began[name] = (leader, partition.LeaderEpoch.Value, leader.Log.StartOffset);
+                    if (leader is { IsStill: true, Log.Settings.IsCompacted: true })
+                    {
+                        _compacted[name] = ([.. OffsetsOf(leader.Batches())], leader.Log.EndOffset);
+                    }
                 }
             }
         }
@@ -50,6 +55,13 @@ internal sealed class BackupsMatchLogs
             return $"begins {saved.Name} at {saved.Start}, and its leader at {began.Start} or {start}";
         }
 
+        if (saved.IsCompacted && _compacted.TryGetValue(saved.Name, out var then)
+            && OffsetsOf(batches).Where(it => it >= start && it < then.End && !then.Kept.Contains(it))
+                .ToList() is [var erased, ..])
+        {
+            return $"has offset {erased} of {saved.Name}, which compaction had erased before";
+        }
+
         // A later record could explain any difference.
         if (leader.Log.EndOffset.Value != saved.End)
         {
@@ -65,6 +77,9 @@ internal sealed class BackupsMatchLogs
             .Concat(kept.Except(copied).Select(it => $"lacks offset {it.Offset} of {saved.Name}"))
             .FirstOrDefault();
     }
+
+    private static IEnumerable<Offset> OffsetsOf(List<DiskBatch> batches) =>
+        batches.SelectMany(static it => it.Records).Select(static it => it.Offset);
 
     /// <summary>Returns the last value of each key.</summary>
     private static List<DiskRecord> Values(List<DiskBatch> batches, Offset start) =>

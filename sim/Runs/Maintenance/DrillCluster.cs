@@ -14,8 +14,12 @@ namespace Testbed.Sim.Runs;
 /// A cluster with default settings, on which an operator rehearses a restore. It has a world of its own,
 /// because a restore takes a cluster back in time, which the oracles of a run cannot follow.
 /// </summary>
-internal sealed class DrillCluster(World parent, string clusterId, int[] controllers, int[] brokers)
+internal sealed class DrillCluster(
+    World parent, string clusterId, int[] controllers, int[] brokers, long laterMs = 0)
 {
+    /// <summary>The coordinators look for expired state so often.</summary>
+    public const long ExpiryEveryMs = 500;
+
     private const long LimitMs = 300_000;
     private const long LookEveryMs = 100;
 
@@ -25,7 +29,7 @@ internal sealed class DrillCluster(World parent, string clusterId, int[] control
     public World World { get; } = new(new WorldOptions
     {
         Seed = parent.Seed,
-        StartWallMs = parent.Options.StartWallMs + parent.Now.MsSince(default),
+        StartWallMs = parent.Options.StartWallMs + parent.Now.MsSince(default) + laterMs,
         HasCheapKeys = true,
     });
 
@@ -181,6 +185,11 @@ internal sealed class DrillCluster(World parent, string clusterId, int[] control
             new("listeners", Both($"PLAINTEXT://{AddressOf(node)}", own)),
             new("controller.listener.names", "CONTROLLER"),
             new("controller.quorum.voters", string.Join(',', voters)),
+            .. laterMs == 0 ? [] : (KeyValuePair<string, string>[])
+            [
+                new("offsets.retention.check.interval.ms", $"{ExpiryEveryMs}"),
+                new("transaction.remove.expired.transaction.cleanup.interval.ms", $"{ExpiryEveryMs}"),
+            ],
         ];
         return NodeSettingsReader.Read(properties, HostOf(node)).Settings!;
 

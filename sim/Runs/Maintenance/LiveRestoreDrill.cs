@@ -16,7 +16,7 @@ namespace Testbed.Sim.Runs;
 /// <summary>
 /// Checks promise V14 for the backup of a running cluster. It restores the backup on any number of brokers,
 /// with power cuts during and after that. The new cluster must be healthy, and have the backup's logs and the
-/// original's metadata.
+/// original's metadata. The restore is a month later, which must make no offset or transactional id expire.
 /// </summary>
 /// <remarks>
 /// A restore takes a cluster back in time, which the oracles of a run cannot follow. So the drill runs in a
@@ -25,6 +25,9 @@ namespace Testbed.Sim.Runs;
 internal sealed class LiveRestoreDrill : IOracle
 {
     public const string PromiseId = "V14";
+
+    /// <summary>This is longer than each default retention.</summary>
+    private const long BackupAgeMs = 30 * TimeSpan.MillisecondsPerDay;
 
     private readonly SavedBackup _backup;
     private readonly Prng _random;
@@ -38,8 +41,9 @@ internal sealed class LiveRestoreDrill : IOracle
         int[] brokers = [.. Enumerable.Range(1, 1 + _random.Below(4))];
         var racks =
             new SortedDictionary<int, string?>(brokers.ToDictionary(static it => it, _ => (string?)null));
-        _restored = new(backup.Manifest, backup.Bucket.Objects[backup.Manifest.Metadata.Key], racks);
-        _drill = new(world, _restored.Id, brokers.Length >= 3 ? brokers[..3] : [1], brokers);
+        var metadata = backup.BytesOf(backup.Manifest.Metadata);
+        _restored = new(backup.Manifest, metadata, racks, RestoreChoice.All());
+        _drill = new(world, _restored.Id, brokers.Length >= 3 ? brokers[..3] : [1], brokers, BackupAgeMs);
         _drill.World.Store.Bucket.ReplaceWith(backup.Bucket);
         _drill.World.Trace.AddOracle(this);
     }
@@ -51,7 +55,7 @@ internal sealed class LiveRestoreDrill : IOracle
     {
         var flaws = _drill.Nodes.Select(node => Restore(node) ?? FlawOfFiles(node)).OfType<string>();
         var flaw = flaws.FirstOrDefault()
-            ?? Start() ?? FlawOfLogs() ?? FlawOfMetadata(_drill.Running(1)!.Metadata.Image);
+            ?? Start() ?? FlawOfLogs() ?? FlawOfMetadata(_drill.Running(1)!.Metadata.Image) ?? FlawOfTimers();
         return _drill.World.Violation?.Promise.Words ?? flaw;
     }
 
@@ -132,7 +136,7 @@ internal sealed class LiveRestoreDrill : IOracle
             {
                 return refusal;
             }
-            await replicas.Run(new BackupStore(shard, store), shard.Disks);
+            await replicas.Run(new(shard, store), shard.Disks);
             return null;
         }
         catch (MaintenanceException error)
@@ -187,6 +191,14 @@ internal sealed class LiveRestoreDrill : IOracle
             }
         }
         return null;
+    }
+
+    private string? FlawOfTimers()
+    {
+        _drill.World.RunForMs(2 * DrillCluster.ExpiryEveryMs);
+        string[] expiries = ["group-offsets-expired", "transactional-id-expired"];
+        return expiries.Where(_drill.World.Trace.Marks.ContainsKey)
+            .Select(static mark => $"loses state because the backup is old: {mark}").FirstOrDefault();
     }
 
     /// <summary>A fact that has changed during the backup may be in either state.</summary>

@@ -18,7 +18,9 @@ internal sealed record SavedBackup(
     private readonly BufferPool _buffers = new(0, poison: false);
 
     public List<DiskBatch> BatchesOf(SavedPartition saved) =>
-        [.. saved.Objects.SelectMany(it => Read(Bucket.Objects[it.Key]))];
+        [.. saved.Pieces.SelectMany(it => Read(BytesOf(it.Range)))];
+
+    public byte[] BytesOf(StoredRange range) => Bucket.Objects[range.Key][range.Position..range.End];
 
     /// <summary>Reads the batches of a segment's file.</summary>
     public List<DiskBatch> Read(byte[] bytes)

@@ -11,6 +11,12 @@ internal sealed class ShardStore(SimStore store, SimShard shard) : IObjectStore
 
     public string Name => "file:///simulated";
 
+    /// <summary>Gets the verb and the key of each request, and may return a later time to send it.</summary>
+    public Func<string, string, Instant>? SendingTime { get; init; }
+
+    /// <summary>Gets the key and the bytes of each read, and may change these.</summary>
+    public Action<string, Memory<byte>>? Garble { get; init; }
+
     public EngineOp<StoreResult> Put(string key, ReadOnlyMemory<byte> content)
     {
         var bytes = content.ToArray();
@@ -24,8 +30,10 @@ internal sealed class ShardStore(SimStore store, SimShard shard) : IObjectStore
     public EngineOp<StoreResult> Read(string key, long offset, params Memory<byte>[] into)
     {
         var read = new EngineOp<StoreResult>(shard);
-        Tell("read", key);
-        store.Send(shard, () => _bucket.Objects.GetValueOrDefault(key), (content, outcome) =>
+        store.Send(shard, () => _bucket.Objects.GetValueOrDefault(key), Respond, sentAt: Tell("read", key));
+        return read;
+
+        void Respond(byte[]? content, StoreResult outcome)
         {
             var rest = content.AsSpan((int)long.Min(offset, content?.Length ?? 0));
             var count = 0;
@@ -33,12 +41,12 @@ internal sealed class ShardStore(SimStore store, SimShard shard) : IObjectStore
             {
                 var part = rest.Slice(count, int.Min(rest.Length - count, buffer.Length));
                 part.CopyTo(buffer.Span);
+                Garble?.Invoke(key, buffer[..part.Length]);
                 count += part.Length;
             }
             var isMissing = outcome.IsOk && content is null;
             read.Complete(isMissing ? StoreResult.NotFound : outcome with { Count = count });
-        });
-        return read;
+        }
     }
 
     public EngineOp<StoreResult> Delete(string key) => Send("delete", key, () => _bucket.Delete(key));
@@ -46,11 +54,11 @@ internal sealed class ShardStore(SimStore store, SimShard shard) : IObjectStore
     public EngineOp<StoreListing> List(StoreEntryKind kind, string folder, string? page)
     {
         var listed = new EngineOp<StoreListing>(shard);
-        Tell("list", folder);
         store.Send(
             shard,
             () => _bucket.List(kind, folder, page),
-            (listing, outcome) => listed.Complete(listing ?? new StoreListing(outcome, [])));
+            (listing, outcome) => listed.Complete(listing ?? new StoreListing(outcome, [])),
+            sentAt: Tell("list", folder));
         return listed;
     }
 
@@ -75,17 +83,21 @@ internal sealed class ShardStore(SimStore store, SimShard shard) : IObjectStore
     private EngineOp<StoreResult> Send(string verb, string key, Func<StoreResult> apply)
     {
         var sent = new EngineOp<StoreResult>(shard);
-        Tell(verb, key);
         store.Send(
             shard,
             apply,
             (result, outcome) => sent.Complete(outcome.IsOk ? result : outcome),
-            isWrite: verb is not ("delete" or "abort"));
+            isWrite: verb is not ("delete" or "abort"),
+            sentAt: Tell(verb, key));
         return sent;
     }
 
-    private void Tell(string verb, string key) =>
+    /// <summary>Traces a request, and returns the time at which it leaves.</summary>
+    private Instant Tell(string verb, string key)
+    {
         shard.Trace.EmitIfListening(new StoreRequestSent(verb, key));
+        return SendingTime?.Invoke(verb, key) ?? default;
+    }
 }
 
 /// <summary>A node has sent a request to the simulated object store.</summary>

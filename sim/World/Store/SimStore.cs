@@ -47,7 +47,13 @@ internal sealed class SimStore(World world)
     /// <param name="apply">Carries the request out.</param>
     /// <param name="respond">Gets the result, or the default value after a failure.</param>
     /// <param name="isWrite">True if the request needs room in the store.</param>
-    public void Send<T>(SimShard shard, Func<T> apply, Action<T?, StoreResult> respond, bool isWrite = false)
+    /// <param name="sentAt">A later time for the request of a process that is paused until then.</param>
+    public void Send<T>(
+        SimShard shard,
+        Func<T> apply,
+        Action<T?, StoreResult> respond,
+        bool isWrite = false,
+        Instant sentAt = default)
     {
         if (!shard.MayAct())
         {
@@ -58,7 +64,8 @@ internal sealed class SimStore(World world)
         var trouble = Troubles.Find(it => it.Hits(shard.Id.Node)
             && (isWrite || it.Effect != StoreEffect.Full) && random.Chance(it.Percent, 100));
         var extraMs = trouble is null ? 0 : random.Between(0, trouble.DelayMsMax);
-        var appliedAt = world.After(1 + random.Below(DelayTicksMax));
+        var pausedTicks = long.Max(0, sentAt.Ticks - world.Now.Ticks);
+        var appliedAt = world.After(pausedTicks + 1 + random.Below(DelayTicksMax));
         var answeredAt = new Instant(appliedAt.Ticks + 1 + random.Below(DelayTicksMax));
         var effect = trouble?.Effect;
         var isSlowRequest = effect == StoreEffect.Late || (effect == StoreEffect.Slow && random.Chance(1, 2));

@@ -1,7 +1,4 @@
-using System;
 using System.Collections.Generic;
-using System.IO;
-using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Tests.Shared;
 using Xunit;
@@ -11,8 +8,6 @@ namespace Testbed.Tests.Interop;
 /// <summary>The procedures, their scripts and the backups, on real processes.</summary>
 public sealed class ProcedureTests
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(25);    // only ends a hang
-
     [LongFact]
     public async Task Each_procedure_keeps_all_records_and_offsets() => Assert.Equal(
         ["rolling-upgrade", "add-node", "remove-node", "replace-disk", "backup and restore"],
@@ -40,28 +35,13 @@ public sealed class ProcedureTests
     public async Task A_copier_goes_on_exactly_once_after_a_live_backup_is_restored_on_five_nodes() =>
         Assert.Equal(
             ["two backups", "another moment is refused", "all is kept", "each input once", "damage is found"],
-            await RunScript("backup.sh", []));
+            await OperationScript.Run("backup.sh"));
 
-    [Fact]
+    [LongFact]
     public async Task A_later_backup_keeps_no_record_that_the_cluster_no_longer_has() => Assert.Equal(
         ["a purged key stays deleted", "a cluster that went back is copied again"],
-        await RunScript("later-backups.sh", []));
+        await OperationScript.Run("later-backups.sh"));
 
     private static Task<IEnumerable<string>> Run(params string[] arguments) =>
-        RunScript("procedures.sh", arguments);
-
-    private static async Task<IEnumerable<string>> RunScript(string name, string[] arguments)
-    {
-        using var folder = new TemporaryFolder();
-        TestbedProgram.WriteLauncher(folder.Path);
-        await using var script = ChildProcess.Start(CommandLine.Of(
-            "bash",
-            [
-                Path.Combine(Clients.TestFolder, "Operations", name), folder.Path,
-                new LoopbackNetwork().AddressOf(1), .. arguments,
-            ]));
-        Assert.True(await script.Ends(Limit), script.ErrorText);
-        return script.Result().Succeeded().Lines.Where(static it => it.StartsWith("ok "))
-            .Select(static it => it["ok ".Length..]);
-    }
+        OperationScript.Run("procedures.sh", arguments);
 }

@@ -1,52 +1,7 @@
 #!/usr/bin/env bash
 # backup.sh FOLDER HOST: backs up three nodes twice under a transactional copier, and restores them as five.
-# FOLDER/testbed starts the program under test.
-set -euo pipefail
-here=$(cd "$(dirname "$0")" && pwd)
-cd "$1"
-host=$2
-trap 'code=$?; kill -9 $(cat ./*.pid) 2>/dev/null; ((code == 0)) || tail -n 4 ./*.log >&2' EXIT
+source "$(dirname "$0")/copier-cluster.sh"
 
-tb() { ./testbed "$@" --bootstrap-server "$servers"; }
-await() { for _ in {1..300}; do "$@" && return; sleep 0.5; done; return 1; }
-start() { ./testbed start --config "$1.properties" >>"$1.log" 2>&1 & echo $! >"$1.pid"; }
-copy() { /usr/bin/python3 "$here/exact_copier.py" "$servers" >>copier.log 2>&1 & echo $! >copier.pid; }
-numbers() { tb consume --topic "$1" --from-beginning --exit-at-end --isolation-level read_committed | sort -n; }
-whole() { tb consume --topic "$1" --from-beginning --exit-at-end --json; }
-has_healthy() { [[ $(tb health) == "healthy: $1 of $1"* ]]; }
-has_output() { (($(numbers out | wc -l) > $1)); }
-is_copied() { numbers out | cmp -s - <(numbers in); }
-
-# configure NAME PORT IDS...: the first three nodes are also controllers.
-configure() {
-    local name=$1 port=$2 id roles listeners
-    servers=$host:$((port + 1)),$host:$((port + 2))
-    for id in "${@:3}"; do
-        roles=broker listeners=PLAINTEXT://$host:$((port + id))
-        ((id > 3)) || roles+=,controller listeners+=,CONTROLLER://$host:$((port + 10 + id))
-        cat >"$name$id.properties" <<END
-node.id=$id
-process.roles=$roles
-listeners=$listeners
-controller.listener.names=CONTROLLER
-controller.quorum.voters=1@$host:$((port + 11)),2@$host:$((port + 12)),3@$host:$((port + 13))
-log.dirs=$name$id-a,$name$id-b
-http.listener=none
-offsets.topic.num.partitions=3
-transaction.state.log.num.partitions=3
-share.coordinator.state.topic.num.partitions=1
-remote.log.storage.url=file://$PWD/tiers
-remote.log.manager.task.interval.ms=200
-log.retention.check.interval.ms=200
-log.cleaner.backoff.ms=200
-END
-    done
-}
-
-mkdir tiers
-configure old 19100 1 2 3
-for id in 1 2 3; do ./testbed format --config old$id.properties >/dev/null; start old$id; done
-await has_healthy 3
 tb topics --create --topic in --partitions 4
 tb topics --create --topic out --partitions 5 --config retention.ms=123456789
 tb topics --create --topic keys --partitions 1 --config cleanup.policy=compact --config segment.ms=200
@@ -109,7 +64,7 @@ await is_copied
 (($(numbers out | wc -l) > 300))
 echo ok each input once
 
-piece=$(find 'all backups/topics' -name '*.log' -size +1k | head -1)
+piece=$(find 'all backups/packs' -type f -size +1k | head -1)
 printf x | dd of="$piece" bs=1 seek=100 conv=notrunc status=none
 damaged=$(for id in $(./testbed backup list --from 'all backups' | cut -d' ' -f1); do
     ./testbed backup verify --from 'all backups' --backup "$id" || true

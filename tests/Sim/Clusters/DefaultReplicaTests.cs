@@ -114,11 +114,11 @@ public sealed class DefaultReplicaTests
             return new MetadataSnapshot(default, [.. ImageRecords.Of(image)], null)
                 .Write(new BatchMaker(bench.Cluster.Shard), MetadataVersions.Of);
         });
-        var manifest =
-            new BackupManifest("old", 0, BackupManifest.MetadataOf(0, 0), [new(id, new("plain", 0))]);
+        var manifest = new BackupManifest("old", 0, new("", 0, 0, 0), [new(id, new("plain", 0))]);
 
-        new RestoredCluster(manifest, metadata, new() { [4] = null, [5] = null, [6] = null }).Records()
-            .ForEach(record => MetadataReplay.Apply(restored, record));
+        new RestoredCluster(
+                manifest, metadata, new() { [4] = null, [5] = null, [6] = null }, RestoreChoice.All())
+            .Records().ForEach(record => MetadataReplay.Apply(restored, record));
 
         Assert.Equal(2, TopicRules.Of(restored, new() { ClusterId = "" }, "plain").MinInSyncReplicas);
         Assert.Contains($"{id}", restored.Configs(DefaultMinimum.Resource).Keys);

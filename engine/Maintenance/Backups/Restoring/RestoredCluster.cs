@@ -18,35 +18,44 @@ namespace Testbed.Maintenance.Backups;
 /// another.
 /// </summary>
 /// <remarks>
-/// Its id follows from the backup and the brokers. A node that was restored from another backup, for other
-/// brokers or not at all therefore has another id, and is refused.
+/// Its id follows from the backup, its chosen parts and the brokers. A node that was restored in another way
+/// or not at all therefore has another id, and is refused.
 /// </remarks>
 internal sealed class RestoredCluster
 {
     private const string Tiered = "remote.storage.enable";
 
     private readonly MetadataImage _image;
+    private readonly SortedSet<string> _topics;
     private readonly Dictionary<TopicPartition, List<int>> _replicas;
 
     /// <param name="manifest">The backup.</param>
     /// <param name="metadata">The content of its metadata object.</param>
     /// <param name="racks">The new brokers, each with its rack or null.</param>
-    public RestoredCluster(BackupManifest manifest, byte[] metadata, SortedDictionary<int, string?> racks)
+    /// <param name="choice">The parts of the backup to restore.</param>
+    /// <exception cref="MaintenanceException">The backup lacks a part of the choice.</exception>
+    public RestoredCluster(
+        BackupManifest manifest, byte[] metadata, SortedDictionary<int, string?> racks, RestoreChoice choice)
     {
-        (Manifest, _image) = (manifest, ImageOf(metadata));
-        var text = $"{manifest.ClusterId} {manifest.Id} {string.Join(',', racks)}";
-        Id = RestoredIds.Of(text);
+        (Manifest, _image) = (choice.PartOf(manifest), ImageOf(metadata));
+        _topics = new(Manifest.Partitions.Select(static it => it.Name.Topic), StringComparer.Ordinal);
+        Id = RestoredIds.Of($"{manifest.ClusterId} {manifest.Id} {string.Join(',', racks)}{choice.Text}");
         _replicas = Place(racks);
     }
 
+    /// <summary>The chosen part of the backup.</summary>
     public BackupManifest Manifest { get; }
 
     public string Id { get; }
 
     /// <summary>The topics that become local, because their objects belong to the original cluster.</summary>
-    public IEnumerable<string> TieredTopics => _image.Topics.Select(static it => it.Name).Where(name =>
+    public IEnumerable<string> TieredTopics => _topics.Where(name =>
         "true".Equals(
             _image.Configs(ConfigResource.OfTopic(name)).Find(Tiered), StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>The settings that become the topics' own, because the new brokers may have others.</summary>
+    public IEnumerable<InheritedSetting> Settings => Manifest.Settings.Where(it =>
+        _topics.Contains(it.Topic) && _image.Configs(ConfigResource.OfTopic(it.Topic)).Find(it.Name) is null);
 
     public static MetadataImage ImageOf(byte[] metadata)
     {
@@ -70,11 +79,20 @@ internal sealed class RestoredCluster
     [
         .. ImageRecords.Of(_image).Where(IsKept)
             .Select(it => it is PartitionRecord partition ? Placed(partition) : it),
+        .. Settings.Select(static it => new ConfigRecord
+        {
+            ResourceType = (sbyte)ConfigResourceType.Topic,
+            ResourceName = it.Topic,
+            Name = it.Name,
+            Value = it.Value,
+        }).Where(IsKept),
     ];
 
     private bool IsKept(IMetadataRecord record) => record switch
     {
         RegisterBrokerRecord or RegisterControllerRecord => false,
+        TopicRecord it => _topics.Contains(it.Name),
+        PartitionRecord it => _topics.Contains(_image.Topic(it.TopicId)!.Name),
         FeatureLevelRecord it => it.Name != Features.TieredStorage,
         ClientQuotaRecord it => !it.Entity.Exists(static one =>
             ClaimEntry.Of(one.EntityName ?? "", 0) is not null
@@ -83,7 +101,8 @@ internal sealed class RestoredCluster
         ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Topic } it =>
             it.Name is not (Tiered or ReassignmentThrottles.Leaders or ReassignmentThrottles.Followers)
             && it.ResourceName != StoreLedger.Resource.Name
-            && it.ResourceName != Testbed.Node.Controller.TieredTopics.Resource.Name,
+            && it.ResourceName != Testbed.Node.Controller.TieredTopics.Resource.Name
+            && (_topics.Contains(it.ResourceName) || _image.Topic(it.ResourceName) is null),
         _ => true,
     };
 

@@ -25,20 +25,26 @@ namespace Testbed.Maintenance.Backups;
 /// </para>
 /// </remarks>
 internal sealed class PartitionCopy(
-    ClusterQueries queries, BackupStore store, SavedPartition saved, CutPartition cut)
+    ClusterQueries queries, SavedPartition saved, NodeId leader, DescribeLogDirsResponseEnd ends)
 {
     private const int FetchBytes = 4 * 1024 * 1024;
-    private const int PieceBytes = 16 * 1024 * 1024;
     private const int WaitMs = 500;
     private const long TimeoutMs = 30_000;
     private const short VersionWithTopicIds = 13;
 
-    private readonly List<ReadOnlyMemory<byte>> _batches = [];    // of the next piece
+    private readonly List<ReadOnlyMemory<byte>> _held = [];    // the batches of the next piece, by fetch
     private long _cutMs;
     private long _next;
+    private long _heldBase;
     private int _heldBytes;
+    private int _heldEpoch;
 
-    /// <summary>Waits for the throttle, and counts the bytes of a fetch.</summary>
+    public SavedPartition Saved => saved;
+
+    /// <summary>Begins to store batches, and returns their piece.</summary>
+    public required Func<SavedPartition, ReadOnlyMemory<byte>, SavedPiece> Store { get; init; }
+
+    /// <summary>Waits for the throttle and the store, and counts the bytes of a fetch.</summary>
     public required Func<int, EngineTask> Pace { get; init; }
 
     /// <summary>True until the log has shown the last batch that an earlier run has saved.</summary>
@@ -47,12 +53,10 @@ internal sealed class PartitionCopy(
     /// <summary>Drops the pieces that cannot stay. Call this before <see cref="Run"/>.</summary>
     public void Prepare(long cutMs)
     {
-        var ends = cut.Ends;
         _cutMs = cutMs;
         saved.Pieces.RemoveAll(it => it.End <= ends.StartOffset);
-        var isOutdated = ends.DeleteRetentionMs >= 0
-            && (cutMs - saved.FreshMs >= ends.DeleteRetentionMs / 2
-                || saved.SizeBytes > (2 * ends.SizeBytes) + PieceBytes);
+        saved.IsCompacted = ends.DeleteRetentionMs >= 0;
+        var isOutdated = saved.IsCompacted && !(cutMs - saved.FreshMs < ends.DeleteRetentionMs / 2);
         if (isOutdated || saved.Pieces is [] || saved.End > ends.EndOffset || saved.Start > ends.StartOffset)
         {
             Reset();
@@ -63,15 +67,15 @@ internal sealed class PartitionCopy(
     /// <summary>Returns null if all is copied, and otherwise the reason why another cut is needed.</summary>
     public async EngineTask<string?> Run()
     {
-        var (progressAt, ends) = (queries.Shard.Now, cut.Ends);
+        var progressAt = queries.Shard.Now;
         _next = IsUnconfirmed ? saved.End - 1 : saved.End;
         while (_next < ends.EndOffset || saved.LeaderEpoch != ends.LeaderEpoch)
         {
             var (from, fetched) = (_next, await Fetch());
             if (fetched.Value is not { } part)
             {
-                await SavePiece();
-                return $"{cut.Name} cannot be read: {queries.WordsOf(fetched)}";
+                SavePiece();
+                return $"it cannot be read at offset {_next}: {queries.WordsOf(fetched)}";
             }
             if (part.DivergingEpoch.EndOffset >= 0)
             {
@@ -80,18 +84,19 @@ internal sealed class PartitionCopy(
             }
             var records = IsUnconfirmed ? Confirm(part.Records.Memory) : part.Records.Memory;
             saved.LeaderEpoch = IsUnconfirmed ? -1 : ends.LeaderEpoch;
-            if (!await TryAdd(records))
+            if (!TryAdd(records))
             {
-                return $"{cut.Name} has a damaged batch at offset {_next}; see testbed scrub";
+                SavePiece();
+                return $"it has a damaged batch at offset {_next}; see testbed scrub";
             }
             await Pace(records.Length);
             progressAt = _next != from ? queries.Shard.Now : progressAt;
             if (queries.Shard.Now.MsSince(progressAt) > TimeoutMs)
             {
-                return $"the leader of {cut.Name} sends no records at offset {_next}";
+                return $"its leader sends no records at offset {_next}";
             }
         }
-        await SavePiece();
+        SavePiece();
         saved.End = ends.EndOffset;
         return null;
     }
@@ -99,10 +104,10 @@ internal sealed class PartitionCopy(
     private void Reset()
     {
         saved.Pieces.Clear();
-        _batches.Clear();
+        _held.Clear();
         (_heldBytes, saved.FreshMs) = (0, _cutMs);
-        (saved.End, _next) = (cut.Ends.StartOffset, cut.Ends.StartOffset);
-        (saved.LeaderEpoch, saved.LastEpoch) = (cut.Ends.LeaderEpoch, -1);
+        (saved.End, _next) = (ends.StartOffset, ends.StartOffset);
+        (saved.LeaderEpoch, saved.LastEpoch) = (ends.LeaderEpoch, -1);
     }
 
     /// <summary>Returns what follows the last saved batch, or nothing if the log has another batch.</summary>
@@ -113,19 +118,19 @@ internal sealed class PartitionCopy(
             return default;
         }
         var batch = StoredBatch.Read(records.Span);
-        if (batch.EndOffset.Value != saved.End || batch.Crc != saved.LastCrc
+        if (batch.EndOffset.Value != saved.End || batch.Crc != saved.Pieces[^1].LastCrc
             || BatchCheck.SizeOf(records.Span) is not > 0 || batch.SizeBytes > records.Length)
         {
             Reset();
             return default;
         }
-        (_next, saved.LeaderEpoch, saved.LastEpoch) = (saved.End, cut.Ends.LeaderEpoch, batch.Epoch.Value);
+        (_next, saved.LeaderEpoch, saved.LastEpoch) = (saved.End, ends.LeaderEpoch, batch.Epoch.Value);
         return records[batch.SizeBytes..];
     }
 
     /// <summary>True if compaction has removed nothing up to the end of this batch, or of the cut.</summary>
     private bool FollowsWithoutGap(StoredBatch batch, ReadOnlySpan<byte> bytes) =>
-        _next >= cut.Ends.EndOffset
+        _next >= ends.EndOffset
         || (batch.BaseOffset.Value == _next && batch.EndOffset.Value
             == _next + BinaryPrimitives.ReadInt32BigEndian(bytes[BatchLayout.RecordsCount..]));
 
@@ -134,20 +139,20 @@ internal sealed class PartitionCopy(
     {
         var wanted = new FetchRequestPartition
         {
-            Partition = cut.Name.Partition,
-            CurrentLeaderEpoch = cut.Ends.LeaderEpoch,
+            Partition = saved.Name.Partition,
+            CurrentLeaderEpoch = ends.LeaderEpoch,
             FetchOffset = _next,
-            LastFetchedEpoch = saved.LeaderEpoch == cut.Ends.LeaderEpoch ? -1 : saved.LastEpoch,
+            LastFetchedEpoch = saved.LeaderEpoch == ends.LeaderEpoch ? -1 : saved.LastEpoch,
             PartitionMaxBytes = FetchBytes,
         };
         var request = new FetchRequest
         {
             MinBytes = 1,
-            MaxWaitMs = _next < cut.Ends.EndOffset ? WaitMs : 0,
+            MaxWaitMs = _next < ends.EndOffset ? WaitMs : 0,
             Topics = [new() { TopicId = saved.TopicId, Partitions = [wanted] }],
         };
         var outcome = await queries.Client.Send<FetchResponse>(
-            cut.Leader, request, new(TimeoutMs, VersionWithTopicIds));
+            leader, request, new(TimeoutMs, VersionWithTopicIds));
         return outcome.Response switch
         {
             null => AdminResult<FetchResponsePartitionData>.NoResponse(outcome),
@@ -159,61 +164,76 @@ internal sealed class PartitionCopy(
     }
 
     /// <summary>Takes the whole batches below the cut. Returns false if one is damaged.</summary>
-    private async EngineTask<bool> TryAdd(ReadOnlyMemory<byte> records)
+    private bool TryAdd(ReadOnlyMemory<byte> records)
     {
-        while (BatchCheck.SizeOf(records.Span) is > 0 and var size && size <= records.Length)
+        var takenBytes = 0;    // the batches at the start of the records that are still to be held
+        while (BatchCheck.SizeOf(records.Span[takenBytes..]) is > 0 and var size
+            && size <= records.Length - takenBytes)
         {
-            var (bytes, batch) = (records[..(int)size], StoredBatch.Read(records.Span));
-            records = records[(int)size..];
+            var bytes = records.Slice(takenBytes, (int)size);
+            var batch = StoredBatch.Read(bytes.Span);
             if (!BatchCheck.HasRightCrc(bytes.Span, size))
             {
+                Hold(records[..takenBytes]);
                 return false;
             }
             if (saved.FreshMs is null && !FollowsWithoutGap(batch, bytes.Span))
             {
                 Reset();
+                return true;
+            }
+            if (batch.BaseOffset.Value >= ends.EndOffset)
+            {
+                _next = ends.EndOffset;
                 break;
             }
-            if (batch.BaseOffset.Value >= cut.Ends.EndOffset)
+            if (batch.EndOffset.Value <= _next)
             {
-                _next = cut.Ends.EndOffset;
-                break;
+                Hold(records[..takenBytes]);
+                records = records[(takenBytes + bytes.Length)..];
+                takenBytes = 0;
+                continue;
             }
 
             // The offsets of one segment differ by less than 2^31.
-            if (_batches is [var first, ..] && (_heldBytes + size > PieceBytes
-                || batch.EndOffset - StoredBatch.Read(first.Span).BaseOffset > int.MaxValue))
+            if (_heldBytes + takenBytes > 0 && batch.EndOffset.Value - _heldBase > int.MaxValue)
             {
-                await SavePiece();
+                Hold(records[..takenBytes]);
+                SavePiece();
+                records = records[takenBytes..];
+                takenBytes = 0;
             }
-            if (batch.EndOffset.Value > _next)
-            {
-                _batches.Add(bytes);
-                (_heldBytes, _next) = (_heldBytes + bytes.Length, batch.EndOffset.Value);
-            }
+            _heldBase = _heldBytes + takenBytes == 0 ? batch.BaseOffset.Value : _heldBase;
+            (_next, _heldEpoch) = (batch.EndOffset.Value, batch.Epoch.Value);
+            takenBytes += bytes.Length;
         }
+        Hold(records[..takenBytes]);
         return true;
     }
 
-    private async EngineTask SavePiece()
+    private void Hold(ReadOnlyMemory<byte> batches)
     {
-        if (_batches is not [var first, ..])
+        if (!batches.IsEmpty)
+        {
+            _held.Add(batches);
+            _heldBytes += batches.Length;
+        }
+        if (_heldBytes >= PackWriter.SmallBytes)
+        {
+            SavePiece();
+        }
+    }
+
+    private void SavePiece()
+    {
+        if (_held is [])
         {
             return;
         }
-        var (content, at) = (new byte[_heldBytes], 0);
-        foreach (var batch in _batches)
-        {
-            batch.CopyTo(content.AsMemory(at));
-            at += batch.Length;
-        }
-        var (head, last) = (StoredBatch.Read(first.Span), StoredBatch.Read(_batches[^1].Span));
-        var piece =
-            new SavedPiece(head.BaseOffset.Value, last.EndOffset.Value, _heldBytes, Crc32C.Of(content));
-        _batches.Clear();
+        var piece = Store(saved, PackWriter.Join(_held, _heldBytes));
+        _held.Clear();
         _heldBytes = 0;
-        await store.Put(saved.ObjectOf(piece).Key, content);
         saved.Pieces.Add(piece);
-        (saved.End, saved.LastEpoch, saved.LastCrc) = (piece.End, last.Epoch.Value, last.Crc);
+        (saved.End, saved.LastEpoch) = (piece.End, _heldEpoch);
     }
 }

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
@@ -17,6 +18,7 @@ internal sealed class ReplicaRestore(RestoredCluster cluster, int broker)
     public const string Complete = "this node is restored from that backup already. Start it";
 
     private const long SegmentBytes = 256 * 1024 * 1024;
+    private const int PartitionsAtOnce = 8;
 
     private readonly List<SavedPartition> _partitions = [.. cluster.PartitionsOf(broker)];
 
@@ -52,17 +54,19 @@ internal sealed class ReplicaRestore(RestoredCluster cluster, int broker)
 
     /// <summary>Writes the replicas, and then lets the node start.</summary>
     /// <exception cref="MaintenanceException">The store or a disk fails.</exception>
-    public async EngineTask Run(BackupStore store, IReadOnlyList<IDisk> disks)
+    public async EngineTask Run(BackupObjects objects, IReadOnlyList<IDisk> disks)
     {
         var loads = disks.Select(static disk => new DiskLoad(disk)).ToList();
+        var logs = new List<RestoredLog>();
         foreach (var saved in _partitions.OrderByDescending(static it => it.SizeBytes))
         {
             var load = loads.MinBy(static it => (it.Bytes, it.Starts.Count))!;
             (load.Bytes, load.Starts[saved.Name]) = (load.Bytes + saved.SizeBytes, new(saved.Start));
-            Require(load.Disk, await PartitionDirectory.Make(load.Disk, $"{saved.Name}", saved.TopicId));
-            await WriteLog(store, load.Disk, saved);
-            Require(load.Disk, (await load.Disk.SyncDirectory($"{saved.Name}")).Status);
+            logs.Add(new(load.Disk, saved, SegmentsOf(saved)));
         }
+        await Overlapped.Run(logs, PartitionsAtOnce, MakeDirectory);
+        await WritePieces(objects, logs);
+        await Overlapped.Run(logs, PartitionsAtOnce, Sync);
         foreach (var load in loads)
         {
             var starts = OffsetCheckpoint.Format(load.Starts);
@@ -111,48 +115,88 @@ internal sealed class ReplicaRestore(RestoredCluster cluster, int broker)
     /// <summary>
     /// An empty segment at the end keeps the end offset, also if compaction has left a gap.
     /// </summary>
-    private async EngineTask WriteLog(BackupStore store, IDisk disk, SavedPartition saved)
+    private static List<RestoredSegment> SegmentsOf(SavedPartition saved)
     {
-        var (pieces, first) = (saved.Pieces, 0);
+        var (pieces, first, segments) = (saved.Pieces, 0, new List<RestoredSegment>());
         while (first < pieces.Count)
         {
             var isNear = first == 0 && pieces[0].End - saved.Start <= int.MaxValue;
             var baseOffset = isNear ? long.Min(saved.Start, pieces[0].Base) : pieces[first].Base;
-            var (count, bytes) = (1, (long)pieces[first].SizeBytes);
+            var (count, bytes) = (1, (long)pieces[first].Range.SizeBytes);
             while (first + count < pieces.Count && bytes < SegmentBytes
                 && pieces[first + count].End - baseOffset <= int.MaxValue)
             {
-                bytes += pieces[first + count++].SizeBytes;
+                bytes += pieces[first + count++].Range.SizeBytes;
             }
-            await WriteSegment(store, disk, saved, baseOffset, pieces.GetRange(first, count));
+            segments.Add(new(PathOf(baseOffset), pieces.GetRange(first, count)));
             first += count;
         }
-        await WriteSegment(store, disk, saved, saved.End, []);
+        return [.. segments, new(PathOf(saved.End), [])];
+
+        string PathOf(long baseOffset) => $"{saved.Name}/{LogFileNames.Segment(new(baseOffset))}";
     }
 
-    private async EngineTask WriteSegment(
-        BackupStore store, IDisk disk, SavedPartition saved, long baseOffset, List<SavedPiece> pieces)
+    private static async EngineTask MakeDirectory(RestoredLog log) =>
+        Require(log.Disk, await PartitionDirectory.Make(log.Disk, $"{log.Saved.Name}", log.Saved.TopicId));
+
+    private static async EngineTask Sync(RestoredLog log)
     {
-        var path = $"{saved.Name}/{LogFileNames.Segment(new(baseOffset))}";
+        foreach (var segment in log.Segments)
+        {
+            await WithFile(log.Disk, segment.Path, file => log.Disk.Sync(file));
+        }
+        Require(log.Disk, (await log.Disk.SyncDirectory($"{log.Saved.Name}")).Status);
+    }
+
+    private static async EngineTask WithFile(IDisk disk, string path, Func<IFile, EngineOp<IoResult>> change)
+    {
         var (status, file) = await disk.Open(path, OpenMode.OpenOrCreate);
         Require(disk, status);
-        try
+        var result = await change(file!);
+        disk.Close(file!);
+        Require(disk, result.Status);
+    }
+
+    /// <summary>Reads on after damage, so that the refusal names all of this broker's damage.</summary>
+    private async EngineTask WritePieces(BackupObjects objects, List<RestoredLog> logs)
+    {
+        var places = new Dictionary<StoredRange, (IDisk Disk, string Path, long Position)>();
+        foreach (var (log, segment) in logs.SelectMany(static it => it.Segments, ValueTuple.Create))
         {
             var position = 0L;
-            foreach (var piece in pieces)
+            foreach (var range in segment.Pieces.Select(static it => it.Range))
             {
-                var bytes = await store.Read(saved.ObjectOf(piece));
-                Require(disk, (await disk.Write(file!, position, [bytes])).Status);
-                position += bytes.Length;
-                WrittenBytes += bytes.Length;
+                places.Add(range, (log.Disk, segment.Path, position));
+                position += range.SizeBytes;
             }
-            Require(disk, (await disk.Sync(file!)).Status);
         }
-        finally
+        var damaged = new List<PartitionPiece>();
+        await PieceReader.Read(objects, PieceReader.PiecesOf(_partitions), async (it, bytes) =>
         {
-            disk.Close(file!);
+            var (disk, path, position) = places[it.Piece.Range];
+            if (bytes.IsEmpty)
+            {
+                damaged.Add(it);
+            }
+            else if (damaged is [])
+            {
+                await WithFile(disk, path, file => disk.Write(file, position, [bytes]));
+            }
+            WrittenBytes += it.Piece.Range.SizeBytes;
+        });
+        if (damaged is [var first, ..])
+        {
+            var flags = RestoreChoice.FlagsWithout([.. damaged.Select(static it => it.Partition).Distinct()]);
+            throw objects.Failure(
+                $"{first.Piece.Range.Key} is missing or damaged. Empty the directories of all nodes. Then "
+                    + $"choose another backup with --backup, or give all nodes {flags}. `testbed backup "
+                    + "verify` names the damage of all nodes");
         }
     }
+
+    private sealed record RestoredLog(IDisk Disk, SavedPartition Saved, List<RestoredSegment> Segments);
+
+    private sealed record RestoredSegment(string Path, List<SavedPiece> Pieces);
 
     private sealed class DiskLoad(IDisk disk)
     {

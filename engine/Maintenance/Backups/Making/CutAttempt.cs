@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
@@ -10,13 +11,22 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Maintenance.Backups;
 
-/// <summary>Tries once to take a cut. A change of leaders or partitions meanwhile makes it fail.</summary>
-internal sealed class CutAttempt(ClusterQueries queries)
+/// <summary>Tries once to take a cut. A partition whose leader changes meanwhile gets no ends.</summary>
+internal sealed class CutAttempt(ClusterQueries queries, TopicChoice choice)
 {
     private const long TimeoutMs = ClusterQueries.TimeoutMs;
+    private const long SurePauseMs = BackupCuts.PauseMs * 9 / 10;
+    private const long ProlongEveryMs = BackupCuts.PauseMs / 5;
 
     private readonly Uuid _id = queries.Shard.Random("backup").NextUuid();
+    private readonly WaitList _ending = new(queries.Shard);
     private List<NodeId> _brokers = [];
+    private Instant _pausedUntil = queries.Shard.Now.PlusMs(SurePauseMs);
+    private EngineTask _prolonging;
+    private bool _isEnded;
+
+    /// <summary>True if compaction has paused on all brokers since the cut.</summary>
+    public bool HasPaused => queries.Shard.Now <= _pausedUntil;
 
     /// <exception cref="MaintenanceException">
     /// With the cause Unknown, another attempt may succeed.
@@ -36,20 +46,65 @@ internal sealed class CutAttempt(ClusterQueries queries)
         var told = _brokers.Zip(answers)
             .SelectMany(static it => it.Second.Ends, static (it, ends) => (Broker: it.First, Ends: ends))
             .ToLookup(static it => (it.Ends.TopicId, it.Ends.PartitionIndex, it.Ends.LeaderEpoch));
+        var topics = image.Topics.Where(it => choice.Has(it.Name)).ToList();
         var partitions =
-            from topic in image.Topics
+            from topic in topics
             from partition in topic.Partitions
             let name = new TopicPartition(topic.Name, partition.Index)
             select told[(topic.Id, partition.Index, partition.LeaderEpoch.Value)].ToList() is [var it]
-                ? new CutPartition(name, it.Broker, it.Ends)
-                : throw Failure($"{name} has no leader that knows its end; see testbed health");
-        return new(metadata, [.. partitions]);
+                ? new CutPartition(topic.Id, name, it.Broker, it.Ends)
+                : new CutPartition(topic.Id, name, NodeId.None, null);
+        var directories = image.Brokers.SelectMany(static it => it.Directories);
+        return new(
+            metadata,
+            [.. partitions],
+            [.. directories.Where(static it => !DirectoryIds.IsReserved(it))],
+            await SettingsOf(topics.Select(static it => it.Name)));
     }
 
+    /// <summary>Keeps compaction paused in the background, until the condition ends.</summary>
+    public void ProlongPauseWhile(Func<bool> isNeeded) => _prolonging = Prolong(isNeeded);
+
     /// <summary>Lets the brokers go on. One that does not answer does so by itself.</summary>
-    public async EngineTask End() => await ClusterQueries.AskEach(_brokers, id => Ask(id, CutStep.End));
+    public async EngineTask End()
+    {
+        _isEnded = true;
+        _ending.WakeAll();
+        await _prolonging;
+        await ClusterQueries.AskEach(_brokers, id => Ask(id, CutStep.End));
+    }
 
     private static MaintenanceException Failure(string words) => new(StopCause.Unknown, words);
+
+    /// <summary>A broker pauses anew whenever it tells its ends, which are then not used.</summary>
+    private async EngineTask Prolong(Func<bool> isNeeded)
+    {
+        while (!_isEnded && !await _ending.Wait(queries.Shard.Now.PlusMs(ProlongEveryMs)) && isNeeded())
+        {
+            var askedAt = queries.Shard.Now;
+            var answers = await ClusterQueries.AskEach(_brokers, async id =>
+            {
+                await Ask(id, CutStep.Hold);
+                return await Ask(id, CutStep.Read);
+            });
+            if (HasPaused && answers.TrueForAll(static it => it.Value is { IsDone: true }))
+            {
+                _pausedUntil = askedAt.PlusMs(SurePauseMs);
+            }
+        }
+    }
+
+    private async EngineTask<List<InheritedSetting>> SettingsOf(IEnumerable<string> topics) =>
+    [
+        .. from topic in await queries.Configs(topics)
+           from it in topic.Entries
+           where it is
+           {
+               Source: DescribedConfigSource.StaticBroker or DescribedConfigSource.DynamicBroker,
+               Value: not null,
+           }
+           select new InheritedSetting(topic.Name, it.Name, it.Value!),
+    ];
 
     private async EngineTask<(byte[] Bytes, MetadataImage Image)> NewestMetadata()
     {

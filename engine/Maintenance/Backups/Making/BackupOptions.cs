@@ -1,0 +1,36 @@
+namespace Testbed.Maintenance.Backups;
+
+/// <summary>The flags of `testbed backup create`, and the times that the simulator shortens.</summary>
+internal sealed record BackupOptions
+{
+    public TopicChoice Choice { get; init; } = TopicChoice.All();
+
+    /// <summary>Null to keep all backups.</summary>
+    public BackupRetention? Retention { get; init; }
+
+    public long BytesPerSecond { get; init; } = long.MaxValue;
+
+    /// <summary>If true, the backup shares no object with earlier ones.</summary>
+    public bool CopiesAll { get; init; }
+
+    /// <summary>The time for which a run tries to take a cut, and about that for a partition.</summary>
+    public long WaitMs { get; init; } = 60_000;
+
+    public long LeaseMs { get; init; } = BackupLease.UsualMs;
+}
+
+/// <summary>Tells how far a run has come.</summary>
+internal sealed class BackupProgress
+{
+    /// <summary>The bytes that the run has read back from the store or fetched from the cluster.</summary>
+    public long DoneBytes { get; set; }
+
+    /// <summary>An estimate of what <see cref="DoneBytes"/> will be at the end of the present step.</summary>
+    public long TotalBytes { get; set; }
+
+    /// <summary>The bytes of records that the store did not have.</summary>
+    public long CopiedBytes { get; set; }
+
+    /// <summary>The reason why the run waits or repeats, or null.</summary>
+    public string? Obstacle { get; set; }
+}
