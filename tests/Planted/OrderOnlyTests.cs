@@ -13,18 +13,12 @@ namespace Testbed.Tests.Planted;
 public sealed class OrderOnlyTests(ITestOutputHelper output)
 {
     private const int Orders = 24;
+    private const int Seeds = 1_000;
     private const long DrawnPostDelayTicksMax = 20_000;
-
-    /// <summary>This bug is in the project that compiles fastest. The long test has all bugs.</summary>
-    [Theory]
-    [InlineData("new-segment-deleted")]
-    public Task Exploring_finds_a_bug_that_time_order_misses(string name) => Compare(name, seeds: 15);
 
     [LongTheory]
     [MemberData(nameof(PlantedOrderBugs.Names), MemberType = typeof(PlantedOrderBugs))]
-    public Task Time_order_misses_the_bug_with_a_thousand_seeds(string name) => Compare(name, seeds: 1_000);
-
-    private async Task Compare(string name, int seeds)
+    public async Task Exploring_finds_a_bug_that_time_order_misses(string name)
     {
         var bug = PlantedBugs.Find(name);
         using var program = MutatedProgram.Build(bug);
@@ -40,7 +34,7 @@ public sealed class OrderOnlyTests(ITestOutputHelper output)
         var witness = await File.ReadAllTextAsync(bug.Witness);
         Assert.Contains(mutated.Call<string?>(Replay, witness), bug.Promises);
         Assert.Null(WitnessRuns.Copy.RunWithoutBug(witness));
-        Assert.Empty(mutated.Call<string[]>(FailuresInTimeOrder, witness, seeds));
+        Assert.Empty(mutated.Call<string[]>(FailuresInTimeOrder, witness, Seeds));
     }
 
     private static string? Replay(string witness) =>

@@ -18,11 +18,11 @@ public sealed class DiskFaultTests
 
     [Theory]
     [InlineData("Appends", "ledger lost bytes that were not synced")]
-    [InlineData("Rewrites", "just before it wrote to the opened file ledger")]
-    [InlineData("Renames", "ledger lost bytes that were not synced")]
-    [InlineData("WritesThrough", "ledger lost bytes that were not synced")]
+    [LongData("Rewrites", "just before it wrote to the opened file ledger")]
+    [LongData("Renames", "ledger lost bytes that were not synced")]
+    [LongData("WritesThrough", "ledger lost bytes that were not synced")]
     [InlineData("IgnoresErrors", "no space left")]
-    [InlineData("UsesSqlite", "ledger.db-wal lost bytes that were not synced")]
+    [LongData("UsesSqlite", "ledger.db-wal lost bytes that were not synced")]
     public void The_bug_is_found_and_its_replay_passes_after_the_fix(string way, string words)
     {
         var settings =

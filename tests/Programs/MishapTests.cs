@@ -29,8 +29,11 @@ public sealed class MishapTests(ITestOutputHelper output)
         "one-mark-for-all-partitions",
     ];
 
+    public static TheoryData<string> SearchedWays =>
+        [.. Ways.Cast<string>().Where(static (_, index) => LongTheoryAttribute.IsWanted || index % 4 == 0)];
+
     [Theory]
-    [MemberData(nameof(Ways))]
+    [MemberData(nameof(SearchedWays))]
     public void The_bug_is_found_and_its_replay_passes_after_the_fix(string way)
     {
         var found = Failure(way, new() { ShrinkRunsMax = 0 });

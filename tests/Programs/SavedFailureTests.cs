@@ -86,7 +86,7 @@ public sealed class SavedFailureTests(ITestOutputHelper output) : IDisposable
         $"{Stale} teller no longer makes call 1 of the kind produce gone",
         EditedRun.Search("cured", TellerRun.With("kill,101,before,produce,gone,1,500")));
 
-    [Fact]
+    [LongFact]
     public void The_search_goes_past_a_known_failure_and_says_when_it_has_gone()
     {
         EditedRun.Search("commits-first", Searching);

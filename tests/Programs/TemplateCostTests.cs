@@ -2,6 +2,7 @@ using Confluent.Kafka;
 using KafkaTests.Worker;
 using Testbed.Testing.Simulation;
 using Testbed.Testing.Simulation.Search;
+using Testbed.Tests.Shared;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -11,7 +12,7 @@ namespace Testbed.Tests.Programs;
 public sealed class TemplateCostTests(ITestOutputHelper output)
 {
     /// <summary>The limits are about a tenth above the counts.</summary>
-    [Fact]
+    [LongFact]
     public void A_hundred_runs_stay_within_their_cost()
     {
         var search = new ScenarioSearch(new(typeof(Template), nameof(Template.Every_name_is_greeted))

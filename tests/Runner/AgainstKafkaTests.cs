@@ -35,7 +35,7 @@ public sealed class AgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBr
         Assert.Equal(ExitCode.Ok, (await Run("topics --delete --topic a --if-exists")).ExitCode);
     }
 
-    [FactWith(Need.Kafka)]
+    [FactWith(Need.Long | Need.Kafka)]
     public async Task Topics_are_chosen_and_partitions_placed_as_by_Kafkas_tool()
     {
         await Run("topics --create --topic strict --partitions 2 --config min.insync.replicas=2");

@@ -46,7 +46,7 @@ public sealed class PitfallTests(ITestOutputHelper output)
     }
 
     /// <summary>A further fault would stop the reader, or cause a redelivery that repairs the gap.</summary>
-    [FactWith(Need.Postgres)]
+    [FactWith(Need.Long | Need.Postgres)]
     public void No_fault_is_aimed_after_a_late_commit_of_an_insert()
     {
         var scenario = PitfallRun.Of("late-commit", hasBug: false, new());

@@ -6,7 +6,7 @@ namespace Testbed.Tests.Databases;
 /// <summary>The example with Redis is correct under all faults.</summary>
 public sealed class RedisExampleTests
 {
-    [FactWith(Need.Redis)]
+    [FactWith(Need.Long | Need.Redis)]
     public void A_few_runs_pass() => AssertPasses(runs: 4);
 
     [FactWith(Need.Long | Need.Redis)]

@@ -4,6 +4,7 @@ using System.Text;
 using Testbed.Client;
 using Testbed.Compression;
 using Testbed.Foundation;
+using Testbed.Tests.Shared;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 using Testbed.Wire.Records;
@@ -80,7 +81,7 @@ public sealed class PartitionConsumerTests
     }
 
     /// <summary>A part of such a batch is in memory at a time, or one record if that is larger.</summary>
-    [Fact]
+    [LongFact]
     public void Batches_that_are_larger_than_the_memory_allowed_are_read_in_parts()
     {
         var large = new string('x', 70 * 1024 * 1024);

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Tests.Engine.Wire;
+using Testbed.Tests.Shared;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 using Xunit;
@@ -16,7 +17,6 @@ namespace Testbed.Tests.Engine.Node;
 /// </summary>
 public sealed class HostileRequestsTests(ITestOutputHelper output)
 {
-    private const int Rounds = 60;
     private const int RequestsPerRound = 100;
     private const int ControllerPort = 9093;
 
@@ -34,7 +34,7 @@ public sealed class HostileRequestsTests(ITestOutputHelper output)
     public void No_valid_request_stops_the_node_or_goes_unanswered_or_leaks(int port)
     {
         var seed = TestSeed.Next(output);
-        for (var round = 0; round < Rounds; round++)
+        for (var round = 0; round < (LongTheoryAttribute.IsWanted ? 60 : 15); round++)
         {
             Play(unchecked(seed + round), port);
         }

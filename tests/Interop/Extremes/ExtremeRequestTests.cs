@@ -26,7 +26,7 @@ public sealed class ExtremeRequestTests(ITestOutputHelper output)
     private static readonly int RoundsMin = LongTheoryAttribute.IsWanted ? LongRounds : 2;
     private static readonly string[]? Apis = Environment.GetEnvironmentVariable("EXTREME_APIS")?.Split(',');
 
-    [Fact]
+    [LongFact]
     public async Task No_well_formed_request_stops_the_node_or_its_next_start()
     {
         var port = KafkaPort.Free(nodeCount: 2);

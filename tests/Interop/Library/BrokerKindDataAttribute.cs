@@ -1,11 +1,12 @@
 using System;
 using System.Collections.Generic;
 using System.Reflection;
+using Testbed.Tests.Shared;
 using Xunit.Sdk;
 
 namespace Testbed.Tests.Interop;
 
-/// <summary>A kind of brokers as a test's argument: skipped, visibly, where Apache Kafka is absent.</summary>
+/// <summary>A kind of brokers as a test's argument. Apache Kafka runs only with the long tests.</summary>
 [AttributeUsage(AttributeTargets.Method, AllowMultiple = true)]
 internal sealed class BrokerKindDataAttribute : DataAttribute
 {
@@ -14,7 +15,9 @@ internal sealed class BrokerKindDataAttribute : DataAttribute
     public BrokerKindDataAttribute(BrokerKind kind)
     {
         _kind = kind;
-        Skip = kind == BrokerKind.Testbed ? null : Clients.SkipReason([Clients.JavaTools]);
+        Skip = kind == BrokerKind.Testbed ? null
+            : LongTheoryAttribute.IsWanted ? Clients.SkipReason([Clients.JavaTools])
+            : new LongTheoryAttribute().Skip;
     }
 
     public override IEnumerable<object[]> GetData(MethodInfo testMethod) => [[_kind]];

@@ -76,7 +76,7 @@ public sealed class SchemaClientTests
             JsonNode.Parse((await Run(cluster.KcatCommand("-J", flags))).Text)!;
     }
 
-    [Fact]
+    [LongFact]
     public async Task Commands_log_in_over_TLS_and_give_the_brokers_password_only_to_the_brokers()
     {
         await using var nodes = await SecureNodes.Start(1, "http.listener=https://0.0.0.0:0");

@@ -27,7 +27,7 @@ public sealed class CredentialTests(SecureFixture fixture)
         await Reaches(_cluster.At("SASL_SSL", Scram) with { User = "carol" }, "Topic authorization failed");
     }
 
-    [Fact]
+    [LongFact]
     public async Task ACLs_are_changed_through_any_controller_by_users_with_permission()
     {
         var admin = _cluster.At("CONTROLLER", "PLAIN") with { User = "admin" };

@@ -17,8 +17,8 @@ public sealed class CoyoteTests(ITestOutputHelper output)
 {
     [Theory]
     [InlineData("prioritization")]
-    [InlineData("probabilistic")]
-    [InlineData("random")]
+    [LongData("probabilistic")]
+    [LongData("random")]
     public void A_small_cluster_keeps_its_promises_in_orders_that_Coyote_chooses(string name) =>
         SoundSearch.Run(new CoyoteRun(SmallPlan.Of), name, iterationsUsual: 20);
 

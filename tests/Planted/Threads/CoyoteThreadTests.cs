@@ -17,7 +17,7 @@ public sealed class CoyoteThreadTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Scenarios))]
-    public void The_unchanged_threads_pass(string scenario) => Pass(scenario, runs: 200);
+    public void The_unchanged_threads_pass(string scenario) => Pass(scenario, runs: 40);
 
     [LongTheory]
     [MemberData(nameof(Scenarios))]

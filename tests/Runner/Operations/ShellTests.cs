@@ -25,7 +25,7 @@ public sealed class ShellTests(OwnBroker broker) : IClassFixture<OwnBroker>
             echo "${COMPREPLY[@]}"
             """));
 
-    [Fact]
+    [LongFact]
     public async Task A_queue_keeps_the_records_that_head_has_not_shown() =>
         Assert.Matches("^1\nwarning: the reader has closed the pipe.*\n1 2 3\n0$", await Bash($$"""
             tb() { testbed "$@" --bootstrap-server {{broker.Address}}; }

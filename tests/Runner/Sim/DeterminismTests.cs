@@ -31,7 +31,7 @@ public sealed class DeterminismTests
     [Fact]
     public async Task Runs_are_the_same_in_every_process()
     {
-        var seeds = LongTheoryAttribute.IsWanted ? 50 : 4;
+        var seeds = LongTheoryAttribute.IsWanted ? 50 : 2;
         var one = Hashes(seeds, processors: "1", tiered: "0");
         var other = Hashes(seeds, processors: "8", tiered: "1");
         await Task.WhenAll(one, other);

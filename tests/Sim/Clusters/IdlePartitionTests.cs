@@ -4,6 +4,7 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
@@ -28,7 +29,7 @@ public sealed class IdlePartitionTests
     private NodeId Leader =>
         _bench.Node(_bench.Running).Metadata.Image.Topic(Idle.Topic)!.Partitions[Idle.Partition].Leader;
 
-    [Fact]
+    [LongFact]
     [Trait("Set", "Slow")]
     public void A_replicated_write_costs_the_same_beside_4000_idle_partitions()
     {

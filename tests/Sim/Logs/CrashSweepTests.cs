@@ -1,5 +1,6 @@
 using Testbed.Log;
 using Testbed.Sim;
+using Testbed.Tests.Shared;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -19,12 +20,12 @@ public sealed class CrashSweepTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData("Append:1 Settle:2")]
-    [InlineData("Burst:1 Burst:2 Settle:3 Flush:4 KeepPoint:5 Burst:6 Burst:7 Settle:8 "
+    [LongData("Burst:1 Burst:2 Settle:3 Flush:4 KeepPoint:5 Burst:6 Burst:7 Settle:8 "
         + "BeginFlush:9 Burst:10")]
     [InlineData("Burst:1 Burst:2 Burst:3 Flush:4 KeepPoint:5 Burst:6 TruncateTo:12 Burst:14 Settle:15")]
-    [InlineData("Burst:1 Elect:2 Burst:3 Flush:4 KeepPoint:5 TruncateFully:6 Elect:7 Append:8 Settle:9")]
-    [InlineData("Burst:1 Burst:2 Settle:3 AdvanceStart:4 Flush:5 KeepPoint:6 Burst:7 AdvanceStart:8")]
-    [InlineData("Burst:1 Elect:2 Burst:3 Settle:4 AdvanceStart:5 StopCleanly:6 Burst:7 Flush:8 "
+    [LongData("Burst:1 Elect:2 Burst:3 Flush:4 KeepPoint:5 TruncateFully:6 Elect:7 Append:8 Settle:9")]
+    [LongData("Burst:1 Burst:2 Settle:3 AdvanceStart:4 Flush:5 KeepPoint:6 Burst:7 AdvanceStart:8")]
+    [LongData("Burst:1 Elect:2 Burst:3 Settle:4 AdvanceStart:5 StopCleanly:6 Burst:7 Flush:8 "
         + "StopCleanly:9")]
     [InlineData("AppendInTransaction:1 AppendInTransaction:2 EndTransaction:3 Flush:4 KeepPoint:5 "
         + "AppendInTransaction:6 EndTransaction:7 EndTransaction:8 Burst:9 Settle:10 "

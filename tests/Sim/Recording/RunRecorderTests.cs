@@ -7,6 +7,7 @@ using Testbed.Sim;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Recording;
 using Testbed.Sim.Runs;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Sim.Recording;
@@ -16,7 +17,7 @@ public sealed class RunRecorderTests
 {
     private static readonly NodeId One = new(1);
 
-    [Fact]
+    [LongFact]
     [Trait("Set", "Slow")]
     public void Recording_a_run_does_not_change_it()
     {

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Models.Replication;
+using Testbed.Tests.Shared;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -11,8 +12,8 @@ public sealed class ReplicationTraceTests(ITestOutputHelper output)
     /// <summary>Elections, followers that catch up, an ISR that shrinks and grows, crashes.</summary>
     [Theory]
     [InlineData(3, 3, 1, 2000, 100)]
-    [InlineData(1000, 1000, 1, 200, 1000)]
-    [InlineData(1000, 1000, 2, 200, 1000)]
+    [LongData(1000, 1000, 1, 200, 1000)]
+    [LongData(1000, 1000, 2, 200, 1000)]
     [Trait("Set", "Slow")]
     public void What_the_specification_does_is_accepted(
         int epochs, int records, int minInSync, int walks, int steps)

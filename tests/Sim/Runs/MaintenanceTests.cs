@@ -4,6 +4,7 @@ using System.Linq;
 using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
+using Testbed.Tests.Shared;
 using Xunit;
 
 namespace Testbed.Tests.Sim.Runs;
@@ -17,11 +18,11 @@ public sealed class MaintenanceTests
     [Theory]
     [InlineData("Restart", new[] { Controller, Broker }, 7)]
     [InlineData("Drain", new[] { Broker }, 2)]
-    [InlineData("Remove", new[] { Broker }, 6)]
+    [LongData("Remove", new[] { Broker }, 6)]
     [InlineData("Remove", new[] { Controller }, 4)]
-    [InlineData("ReplaceDisk", new[] { Controller }, 6)]
-    [InlineData("Backup", new[] { 1, 2, 3, 4, 5, 6 }, 18)]
-    [InlineData("Restore", new[] { 1, 2, 3, 4, 5, 6 }, 18)]
+    [LongData("ReplaceDisk", new[] { Controller }, 6)]
+    [LongData("Backup", new[] { 1, 2, 3, 4, 5, 6 }, 18)]
+    [LongData("Restore", new[] { 1, 2, 3, 4, 5, 6 }, 18)]
     public void A_procedure_continues_after_a_kill_at_each_step(string kind, int[] nodes, int stepCount)
     {
         var task = new MaintenanceTask(Enum.Parse<MaintenanceKind>(kind), nodes);

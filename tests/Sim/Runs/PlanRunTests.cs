@@ -3,6 +3,7 @@ using Testbed.Sim.Faults;
 using Testbed.Sim.Formats;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
+using Testbed.Tests.Shared;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -13,7 +14,7 @@ public sealed class PlanRunTests(ITestOutputHelper output)
     [Fact]
     public void Every_acknowledged_record_is_read_back_whatever_happens()
     {
-        for (ulong seed = 1; seed <= 30; seed++)
+        for (ulong seed = 1; seed <= (LongTheoryAttribute.IsWanted ? 30UL : 10UL); seed++)
         {
             var run = new PlanRun(PlanDraw.Of(seed));
             var report = run.Run();

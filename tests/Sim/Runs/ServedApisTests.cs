@@ -5,6 +5,7 @@ using Testbed.Node.Apis;
 using Testbed.Sim;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
+using Testbed.Tests.Shared;
 using Testbed.Wire;
 using Xunit;
 using Xunit.Abstractions;
@@ -27,7 +28,7 @@ public sealed class ServedApisTests(ITestOutputHelper output)
         "streams-groups", "share-groups", "upgraded-levels",
     ];
 
-    [Fact]
+    [LongFact]
     [Trait("Set", "Slow")]
     public void Generated_plans_send_every_served_api()
     {

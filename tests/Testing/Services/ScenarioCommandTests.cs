@@ -24,7 +24,7 @@ public sealed class ScenarioCommandTests : IDisposable
 
     private static string Tests => typeof(Billing).Assembly.Location;
 
-    [Fact]
+    [LongFact]
     public async Task The_program_replays_shows_and_shrinks_a_failure()
     {
         var scenario = new ClusterScenario(typeof(BuggyServices), nameof(BuggyServices.Null_value));

@@ -60,9 +60,9 @@ public sealed class ServiceBugTests(ITestOutputHelper output)
     /// <summary>The long test above does the same for all bugs.</summary>
     [Theory]
     [InlineData(nameof(BuggyServices.Commit_before_processing), ClusterFaults.All)]
-    [InlineData(nameof(BuggyServices.Retry_that_reorders), ClusterFaults.All)]
+    [LongData(nameof(BuggyServices.Retry_that_reorders), ClusterFaults.All)]
     [InlineData(nameof(BuggyServices.Null_value), ClusterFaults.All)]
-    [InlineData(nameof(RareBugs.Missing_await_for_one_order), ClusterFaults.All)]
+    [LongData(nameof(RareBugs.Missing_await_for_one_order), ClusterFaults.All)]
     public void The_bug_is_found_and_its_replay_passes_after_the_fix(string name, ClusterFaults faults) =>
         FindAndReplay(name, new ScenarioSettings { Faults = faults, ShrinkRunsMax = 2 });
 

@@ -22,8 +22,8 @@ public sealed class SimulatedSecretTests
 
     [Theory]
     [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
+    [LongData(2)]
+    [LongData(3)]
     public async Task No_output_of_a_failure_has_a_secret(ulong seed)
     {
         var made = new MadeUpSecrets(seed);

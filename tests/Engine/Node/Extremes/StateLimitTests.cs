@@ -1,6 +1,7 @@
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Serving;
+using Testbed.Tests.Shared;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 using Xunit;
@@ -44,7 +45,7 @@ public sealed class StateLimitTests
     }
 
     /// <summary>Reading all ACLs for each filter would exceed the limit of comparisons.</summary>
-    [Fact]
+    [LongFact]
     public void Exact_filters_delete_all_their_ACLs_and_broad_ones_have_a_limit()
     {
         CreateAcls("t", 10_000);

@@ -3,6 +3,7 @@ using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Sim;
 using Testbed.Tests.Engine.Wire;
+using Testbed.Tests.Shared;
 using Testbed.Wire;
 using Xunit;
 using Xunit.Abstractions;
@@ -58,7 +59,7 @@ public sealed class MutatedFrameTests(ITestOutputHelper output)
     /// A super user may forge transaction markers and the like, so the oracles may object. The node must
     /// still neither throw nor spin. Each node gets few frames, because they soon delete its topic.
     /// </remarks>
-    [Fact]
+    [LongFact]
     [Trait("Set", "Slow")]
     public void No_request_of_a_super_user_crashes_the_node()
     {

@@ -7,8 +7,5 @@ namespace Testbed.Tests.Engine.Node.Quorum;
 /// <param name="Edits">A text that the sources have exactly once, and what takes its place.</param>
 internal sealed record PlantedRaftBug(string Name, IReadOnlyList<(string Before, string After)> Edits)
 {
-    /// <summary>It takes more than a thousand schedules to find it.</summary>
-    public bool IsRare { get; init; }
-
     public override string ToString() => Name;
 }

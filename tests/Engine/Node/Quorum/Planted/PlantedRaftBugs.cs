@@ -58,17 +58,17 @@ internal static class PlantedRaftBugs
         new("records of earlier epochs are committed by counting", [
             ("return reached > epochStart ? Offset.Max(reached, highWatermark) : highWatermark;",
                 "return Offset.Max(reached, highWatermark);"),
-        ]) { IsRare = true },
+        ]),
         new("a high watermark is believed before the logs agree", [
             ("        if (response.Diverging is { } end)",
                 "        _committed = response.HighWatermark;\n        if (response.Diverging is { } end)"),
             ("        // Accept the high watermark only now that the log is known to match the leader's.\n"
                 + "        _committed = response.HighWatermark;\n", ""),
-        ]) { IsRare = true },
+        ]),
         new("voters change twice at a time", [
             ("return highWatermark > epochStart && highWatermark > votersAt",
                 "return highWatermark > epochStart"),
-        ]) { IsRare = true },
+        ]),
         new("a removed leader that must go on does not", [
             ("Voters.MayHave(Key) && !Log.IsReplaced", "IsVoter && !Log.IsReplaced"),
         ]),
