@@ -374,13 +374,5 @@ internal static class UndoneFixes
         new("fenced-long-after-a-power-cut", ["E4"], [
             new("sim/Strict/Causes/Disturbances.cs", "_silentlyDead.Add(registered);", ""),
         ]),
-
-        // A read_committed fetch returns nothing at once if its log moves to another disk during the read.
-        new("fetch-ends-with-its-segment", ["too-early"], [
-            new(
-                "engine/Node/Requests/Fetching/FetchReading.cs",
-                "_hasLostSegment = true;",
-                "HasOlderSegment = true;"),
-        ]),
     ];
 }

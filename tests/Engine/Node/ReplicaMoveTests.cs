@@ -271,6 +271,38 @@ public sealed class ReplicaMoveTests
         Assert.Empty(watched.Requests);
     }
 
+    /// <summary>The move waits at one of its steps, and goes on while the fetch waits for the disk.</summary>
+    [Fact]
+    public void A_fetch_of_committed_records_is_not_empty_because_its_replica_moves_during_the_read()
+    {
+        var overlapCount = 0;
+        for (var step = 0; ; step++)
+        {
+            var bench = Bench(out var client);
+            var (from, to) = PlacesOf(bench);
+            ProduceSome(bench, client, 70);    // the broker forgets the positions of the first batches
+            var move = new HeldRequest(static it => it.Path.Contains("-future"), skip: step);
+            Disk(bench, to).Faults = move;
+            client.Send(MoveOf("t", 0, to), 2, 0);
+            bench.RunForMs(2_000);
+            if (!move.IsHit)
+            {
+                break;
+            }
+            var read = new HeldRequest(static it => it.Kind == DiskRequestKind.Read && it.HasSuffix(".log"));
+            Disk(bench, from).Faults = read;
+            var (reader, fetch) = (bench.Connect(), NodeBench.Fetch("t", offset: 2, waitMs: 100_000));
+            fetch.IsolationLevel = 1;
+            reader.Send(fetch, 12, 0);
+            bench.Until(() => reader.Answers.Count > 0);
+
+            var part = reader.Read<FetchResponse>(0, 12).Responses[0].Partitions[0];
+            Assert.True(part.ErrorCode != ErrorCode.None || part.Records.SizeBytes > 0, $"step {step}");
+            overlapCount += read.IsHit ? 1 : 0;
+        }
+        Assert.NotEqual(0, overlapCount);
+    }
+
     private static NodeBench Bench(out RawClient client, params string[] settings)
     {
         var bench = new NodeBench(1, ["log.dirs=one,two", .. settings]);
