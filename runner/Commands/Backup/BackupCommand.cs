@@ -33,13 +33,6 @@ internal sealed class BackupCommand(Output output, BackupStoreFlags store)
         new BackupCommand(output, new("--from", "The store with the backup.")).Delete(),
     };
 
-    public static string Describe(ListedBackup it) =>
-        $"{it.TopicCount} topics, {it.PartitionCount} partitions, {it.SizeBytes / 1e6:0.0##} MB"
-        + (it.Choice == "" ? "" : $", chosen by {it.Choice}");
-
-    private static string StateOf(ListedBackup it) =>
-        it.IsDamaged ? "damaged" : it.Lacks is [] ? "whole" : "incomplete";
-
     private Command List()
     {
         var command = new Command("list", "Lists the backups of a store.") { store.Url, store.Config, _json };
@@ -84,7 +77,7 @@ internal sealed class BackupCommand(Output output, BackupStoreFlags store)
                 it.ClusterId,
                 Partitions = it.PartitionCount,
                 it.SizeBytes,
-                State = StateOf(it),
+                it.State,
                 it.Choice,
                 it.Lacks,
             }));
@@ -92,7 +85,7 @@ internal sealed class BackupCommand(Output output, BackupStoreFlags store)
         else
         {
             found.ForEach(it =>
-                output.WriteLine($"{it.Id}  cluster {it.ClusterId}, {Describe(it)}, {StateOf(it)}"));
+                output.WriteLine($"{it.Id}  cluster {it.ClusterId}, {it.Summary}, {it.State}"));
         }
         output.Flush();
         return unreadable is [] ? ExitCode.Ok : ExitCode.Failed;
@@ -117,7 +110,7 @@ internal sealed class BackupCommand(Output output, BackupStoreFlags store)
         {
             check.Damaged.ForEach(key => output.WriteLine($"{key} is missing or damaged"));
             output.WriteLine(isOk
-                ? $"ok: backup {backup.Id} is whole: {Describe(backup)}"
+                ? $"ok: backup {backup.Id} is whole: {backup.Summary}"
                 : $"{(check.Damaged is [] ? "incomplete" : "damaged")}: backup {backup.Id} {check.Advice}");
         }
         output.Flush();

@@ -80,10 +80,15 @@ internal sealed class BackupCreateCommand(Output output)
         }
     }
 
-    private static void WarnOfKept(ParseResult parsed, BackupReport report)
+    private static void WarnOfOthers(ParseResult parsed, BackupReport report)
     {
+        if (report.DamagedCount > 0)
+        {
+            parsed.Warn($"objects of earlier backups are damaged ({report.DamagedCount}), but this backup "
+                + "does not use them. Check the store's disks, and see testbed backup list");
+        }
         report.Unreadable.ForEach(id => parsed.Warn(
-            $"backup {id} is damaged. Its records stay until you run testbed backup delete --backup {id}"));
+            $"backup {id} is damaged. Its records stay until you remove it with testbed backup delete"));
         if (report.OfOtherClusters is [var newest, ..] others)
         {
             parsed.Warn(
@@ -126,8 +131,12 @@ internal sealed class BackupCreateCommand(Output output)
             : $"{progress.DoneBytes / 1e6:F0} of about {progress.TotalBytes / 1e6:F0} MB");
         var report = await running;
         Print(parsed, report, progress.CopiedBytes);
+        foreach (var topic in report.Manifest.UnknownExcluded)
+        {
+            parsed.Warn($"{_topics.Excluded.Name}: the cluster has no topic {topic}");
+        }
         objects.Notices.ToList().ForEach(parsed.Warn);
-        WarnOfKept(parsed, report);
+        WarnOfOthers(parsed, report);
         return ReportFailures(parsed, report, options);
     }
 
@@ -142,7 +151,7 @@ internal sealed class BackupCreateCommand(Output output)
         else
         {
             output.WriteLine($"made {(made.Lacks is [] ? "" : "incomplete ")}backup {made.Id}: "
-                + $"{BackupCommand.Describe(made)}; copied {copiedBytes / 1e6:0.0##} MB");
+                + $"{made.Summary}; copied {copiedBytes / 1e6:0.0##} MB");
             report.Deleted.ForEach(id => output.WriteLine($"deleted backup {id}"));
         }
         output.Flush();

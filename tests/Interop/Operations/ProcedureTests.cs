@@ -39,7 +39,10 @@ public sealed class ProcedureTests
 
     [LongFact]
     public async Task A_later_backup_keeps_no_record_that_the_cluster_no_longer_has() => Assert.Equal(
-        ["a purged key stays deleted", "a cluster that went back is copied again"],
+        [
+            "a purged key stays deleted", "a cluster that went back is copied again",
+            "the same last batch hides no other record",
+        ],
         await OperationScript.Run("later-backups.sh"));
 
     private static Task<IEnumerable<string>> Run(params string[] arguments) =>

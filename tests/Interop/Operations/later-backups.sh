@@ -47,3 +47,19 @@ tb backup create --to second
 restore second
 [[ $(records log) == 'new new' ]]
 echo 'ok a cluster that went back is copied again'
+
+# The two imports differ only in their first batch.
+import() {
+    echo "{\"value\":\"$1\",\"timestamp\":$now}" | tb produce --topic log --json
+    echo "{\"value\":\"last\",\"timestamp\":$now}" | tb produce --topic log --json
+}
+now=$(date +%s)000
+restore first
+import wrong
+tb backup create --to third
+restore first
+import right
+tb backup create --to third
+restore third
+[[ $(records log) == 'right last' ]]
+echo 'ok the same last batch hides no other record'

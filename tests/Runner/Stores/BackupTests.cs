@@ -32,17 +32,19 @@ public sealed class BackupTests(OwnBroker broker) : IClassFixture<OwnBroker>, ID
         Assert.StartsWith("ok: ", (await Invocation.Run("backup", "verify", "--from", Store)).Text);
     }
 
-    [Fact]
-    public async Task The_next_backup_replaces_a_damaged_object_and_keeps_the_last_whole_backup_before_it()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_next_backup_replaces_a_damaged_object_and_keeps_the_last_whole_backup(bool isFull)
     {
-        await Produce("damaged", "first\n");
+        await Produce($"damaged-{isFull}", "first\n");
         var whole = await Create();
-        await Produce("damaged-later", "second record\n");
+        await Produce($"damaged-later-{isFull}", $"second record {isFull}\n");
         await Create();
-        Damage("second record");
+        Damage($"second record {isFull}");
         Assert.Contains("damaged: ", (await Invocation.Run("backup", "verify", "--from", Store)).Text);
 
-        await Create("--keep", "2");
+        await Create("--keep", "2", $"--full={isFull}");
 
         Assert.StartsWith("ok: ", (await Invocation.Run("backup", "verify", "--from", Store)).Text);
         var list = (await Invocation.Run("backup", "list", "--from", Store)).Lines;

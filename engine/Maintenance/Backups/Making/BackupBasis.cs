@@ -7,8 +7,14 @@ namespace Testbed.Maintenance.Backups;
 
 /// <summary>The records of earlier runs from which a backup goes on. It has read each piece back.</summary>
 /// <remarks>
+/// <para>
 /// Compaction erases records in the middle of a log, and the brokers do not tell where. So a compacted
 /// partition is fetched from its start in each run, and shares only those pieces that come out the same.
+/// </para>
+/// <para>
+/// A cluster that returns to copies of its disks writes other records at the same offsets, with the same
+/// epochs. That takes a restart of all brokers, so after one, all partitions are fetched in that way.
+/// </para>
 /// </remarks>
 internal sealed class BackupBasis
 {
@@ -16,6 +22,7 @@ internal sealed class BackupBasis
     private const int SmallPiecesMax = 8;
 
     private readonly OrderedDictionary<(Uuid, int), SavedPartition> _saved = [];
+    private readonly Dictionary<(Uuid, int), IReadOnlyList<Uuid>> _processes = [];    // until the first cut
     private readonly Dictionary<(Uuid, int, SavedPiece), SavedPiece> _whole = [];
 
     private BackupBasis(string clusterId) => ClusterId = clusterId;
@@ -35,10 +42,16 @@ internal sealed class BackupBasis
         return basis;
     }
 
-    public SavedPartition Of(Uuid topicId, TopicPartition name)
+    /// <summary>Returns what a cut with these processes of brokers can go on from.</summary>
+    public SavedPartition Of(Uuid topicId, TopicPartition name, IReadOnlyList<Uuid> processes)
     {
-        _saved.TryAdd((topicId, name.Partition), new(topicId, name));
-        return _saved[(topicId, name.Partition)];
+        var key = (topicId, name.Partition);
+        _saved.TryAdd(key, new(topicId, name));
+        if (_processes.Remove(key, out var former) && !former.Any(processes.Contains))
+        {
+            _saved[key].KeepFirst(0);
+        }
+        return _saved[key];
     }
 
     /// <summary>Returns a piece of an earlier run with the same batches as a new one, or null.</summary>
@@ -82,6 +95,7 @@ internal sealed class BackupBasis
                 foreach (var saved in manifest.Partitions.Where(static it => it.Pieces is [_, ..]))
                 {
                     _saved.TryAdd((saved.TopicId, saved.Name.Partition), saved);
+                    _processes.TryAdd((saved.TopicId, saved.Name.Partition), manifest.Processes);
                 }
                 if (key != unfinished && manifest.Partitions.All(static it => it.Problem is null))
                 {

@@ -92,11 +92,12 @@ internal sealed class BackupRounds(
     {
         _lastTimeMs = long.Max(Shard.WallMs, _lastTimeMs + 1);
         var metadata = new StoredRange("none", 0, cut.Metadata.Length, Crc32C.Of(cut.Metadata));
-        var partitions = cut.Partitions.ConvertAll(it => basis.Of(it.TopicId, it.Name));
+        var partitions = cut.Partitions.ConvertAll(it => basis.Of(it.TopicId, it.Name, cut.Processes));
         return new(basis.ClusterId, _lastTimeMs, metadata, partitions)
         {
             Choice = options.Choice,
             Directories = cut.Directories,
+            Processes = cut.Processes,
             Settings = cut.Settings,
         };
     }
@@ -111,7 +112,12 @@ internal sealed class BackupRounds(
         }
         var metadata = _packs.AddAlone(cut.Metadata, manifest.Metadata.Crc);
         await _packs.Flush();
-        return manifest with { Metadata = metadata };
+        var image = options.Choice.Excluded.Count > 0 ? RestoredCluster.ImageOf(cut.Metadata) : null;
+        return manifest with
+        {
+            Metadata = metadata,
+            UnknownExcluded = [.. options.Choice.Excluded.Where(it => image!.Topic(it) is null)],
+        };
     }
 
     /// <summary>Returns true if compaction has paused all the time.</summary>

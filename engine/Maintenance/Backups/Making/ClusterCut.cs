@@ -11,9 +11,14 @@ namespace Testbed.Maintenance.Backups;
 /// <param name="Metadata">A snapshot of the metadata, in the format of the metadata log's snapshots.</param>
 /// <param name="Partitions">The partitions of the chosen topics, by topic and number.</param>
 /// <param name="Directories">The ids of the brokers' log directories.</param>
+/// <param name="Processes">The incarnation ids of the brokers that have answered.</param>
 /// <param name="Settings">The settings that the chosen topics have from a broker.</param>
 internal sealed record ClusterCut(
-    byte[] Metadata, List<CutPartition> Partitions, List<Uuid> Directories, List<InheritedSetting> Settings);
+    byte[] Metadata,
+    List<CutPartition> Partitions,
+    List<Uuid> Directories,
+    List<Uuid> Processes,
+    List<InheritedSetting> Settings);
 
 /// <summary>A partition at a cut.</summary>
 /// <param name="TopicId">Its topic.</param>

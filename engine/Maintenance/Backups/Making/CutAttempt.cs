@@ -59,6 +59,7 @@ internal sealed class CutAttempt(ClusterQueries queries, TopicChoice choice)
             metadata,
             [.. partitions],
             [.. directories.Where(static it => !DirectoryIds.IsReserved(it))],
+            [.. image.Brokers.Where(it => _brokers.Contains(it.Id)).Select(static it => it.IncarnationId)],
             await SettingsOf(topics.Select(static it => it.Name)));
     }
 

@@ -58,22 +58,64 @@ internal sealed class LiveBackup(ClusterQueries queries, BackupObjects objects, 
         {
             report.PruningProblem = error;
         }
+        report.DamagedCount = writer.Damaged.Except(writer.Store.Catalog.Damaged).Count();
         return report;
     }
 
     private async EngineTask Prune(BackupWriter writer, BackupReport report)
     {
-        var (backups, unreadable) = await (await BackupStore.Open(objects)).List();
+        var store = await BackupStore.Open(objects);
+        var (backups, unreadable) = await store.List();
         var all = BackupRetention.SeriesOf(backups).FindAll(it => it[0].Choice == report.Backup.Choice);
         var own = all.Find(it => it.Exists(one => one.Key == report.Backup.Key));
         report.Unreadable = unreadable.ConvertAll(BackupKeys.IdOf);
         report.OfOtherClusters = [.. all.Where(it => it != own).SelectMany(static it => it)];
-        if (own?[0].Key == report.Backup.Key && options.Retention?.Expired(own) is [_, ..] expired)
+        if (own?[0].Key == report.Backup.Key && options.Retention is { } retention
+            && await CheckReliedOn(store, writer, retention, own, report.Manifest))
         {
+            var expired = retention.Expired(own);
             await writer.Remove(expired.ConvertAll(static it => it.Key));
             report.Deleted = expired.ConvertAll(static it => it.Id);
         }
         await writer.Sweep(takesFormer: options.Retention is not null);
+    }
+
+    /// <summary>
+    /// Reads the backups that would displace others, and marks the damaged ones in the series. Returns false
+    /// if none would.
+    /// </summary>
+    private async EngineTask<bool> CheckReliedOn(
+        BackupStore store,
+        BackupWriter writer,
+        BackupRetention retention,
+        List<ListedBackup> series,
+        BackupManifest made)
+    {
+        var (whole, read) = (made.Ranges.ToHashSet(), new List<string>());
+        while (retention.ReliedOn(series).FirstOrDefault(it => !read.Contains(it.Key)) is { } next)
+        {
+            read.Add(next.Key);
+            var manifest = next == series[0] ? made : await store.TryManifest(next.Key);
+            var unknown = (manifest?.Ranges ?? []).Where(it => !whole.Contains(it));
+            var isDamaged = manifest is null;
+            await Overlapped.Run(
+                unknown.GroupBy(static it => it.Key).ToList(),
+                PieceReader.ReadsAtOnce,
+                async ranges =>
+                {
+                    if ((await objects.Read([.. ranges])).Any(static it => it.IsEmpty))
+                    {
+                        isDamaged = true;
+                        writer.Damaged.Add(ranges.Key);
+                    }
+                    else
+                    {
+                        whole.UnionWith(ranges);
+                    }
+                });
+            series[series.IndexOf(next)] = next with { IsDamaged = isDamaged };
+        }
+        return read is [_, ..];
     }
 }
 
@@ -86,6 +128,9 @@ internal sealed class BackupReport(BackupManifest manifest, ListedBackup backup)
 
     /// <summary>The ids of the backups that have expired.</summary>
     public List<string> Deleted { get; set; } = [];
+
+    /// <summary>The number of objects of earlier backups in which this run has found damage.</summary>
+    public int DamagedCount { get; set; }
 
     /// <summary>The ids of the backups whose manifests are damaged. Only an operator deletes them.</summary>
     public List<string> Unreadable { get; set; } = [];

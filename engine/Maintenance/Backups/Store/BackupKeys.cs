@@ -26,7 +26,7 @@ internal static class BackupKeys
     public const string Packs = "packs/";
 
     /// <summary>Release 7 takes this for its newest backup, cannot read it, and so deletes nothing.</summary>
-    public const string Guard = "backups/later-release.manifest";
+    public const string Guard = "backups/later-release-so-upgrade-this-program.manifest";
 
     private const int NumberLength = 10;
     private const int RunLength = NumberLength + 1 + 16;

@@ -19,8 +19,14 @@ internal sealed record BackupManifest(
     /// <summary>The ids of the brokers' log directories.</summary>
     public IReadOnlyList<Uuid> Directories { get; init; } = [];
 
+    /// <summary>The incarnation ids of the brokers' processes that have answered at the cut.</summary>
+    public IReadOnlyList<Uuid> Processes { get; init; } = [];
+
     /// <summary>The settings of topics that came from a broker, and so are not in the metadata.</summary>
     public IReadOnlyList<InheritedSetting> Settings { get; init; } = [];
+
+    /// <summary>The excluded topics that the cluster did not have. This is not stored.</summary>
+    public IReadOnlyList<string> UnknownExcluded { get; init; } = [];
 
     /// <summary>The backup's name, such as 20270106T063000.123Z.</summary>
     public string Id => DateTimeOffset.FromUnixTimeMilliseconds(TimeMs)

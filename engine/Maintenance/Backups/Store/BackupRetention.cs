@@ -57,6 +57,11 @@ internal sealed record BackupRetention(int Count, long AgeMs = 0)
         }
     }
 
+    /// <summary>Returns the backups that must be whole for the expired ones to go.</summary>
+    /// <inheritdoc cref="Expired"/>
+    public IEnumerable<ListedBackup> ReliedOn(List<ListedBackup> series) => Expired(series)
+        .SelectMany(older => series.Where(newer => Displaces(newer, older)).Take(Count)).Distinct();
+
     private static bool Displaces(ListedBackup newer, ListedBackup older) =>
         !newer.IsDamaged && !newer.Lacks.Except(older.Lacks).Any();
 }

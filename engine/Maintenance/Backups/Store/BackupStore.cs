@@ -107,7 +107,7 @@ internal sealed class BackupStore
     {
         if (id is null && BackupRetention.SeriesOf((await List()).Backups) is [_, _, ..] series)
         {
-            var newest = series.Select(static it => $"{it[0].Id} with {it[0].TopicCount} topics");
+            var newest = series.Select(static it => $"{it[0].Id} ({it[0].Summary}, {it[0].State})");
             throw Objects.Failure(
                 "its backups have different choices of topics, or the cluster was founded anew between them. "
                     + $"Name one with --backup. The newest of each kind: {string.Join(", ", newest)}");

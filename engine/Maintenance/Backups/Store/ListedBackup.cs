@@ -34,6 +34,11 @@ internal sealed record ListedBackup
 
     public long SizeBytes { get; init; }
 
+    public string State => IsDamaged ? "damaged" : Lacks is [] ? "whole" : "incomplete";
+
+    public string Summary => $"{TopicCount} topics, {PartitionCount} partitions, {SizeBytes / 1e6:0.0##} MB"
+        + (Choice == "" ? "" : $", chosen by {Choice}");
+
     public static ListedBackup Of(string key, BackupManifest manifest)
     {
         List<Uuid> topics = [.. manifest.Partitions.Select(static it => it.TopicId).Distinct()];

@@ -13,6 +13,7 @@ namespace Testbed.Maintenance.Backups;
 ///   cluster CLUSTER
 ///   choice +TOPIC -TOPIC ...
 ///   directories ID ...
+///   processes ID ...
 ///   setting TOPIC NAME VALUE
 ///   partition TOPIC-ID NUMBER TOPIC START END KIND  partition TOPIC-ID NUMBER TOPIC START END LAST-CRC
 ///   lacks REASON
@@ -29,7 +30,8 @@ internal static class ManifestText
         $"{Format} 2 {manifest.TimeMs} {TextOf(manifest.Metadata)}",
         $"cluster {manifest.ClusterId}",
         $"choice {manifest.Choice.Text}",
-        $"directories{string.Concat(manifest.Directories.Select(static it => $" {it}"))}",
+        $"directories{TextOf(manifest.Directories)}",
+        $"processes{TextOf(manifest.Processes)}",
         .. manifest.Settings.Select(static it => $"setting {it.Topic} {it.Name} {OneLine(it.Value)}"),
         .. manifest.Partitions.SelectMany(LinesOf),
     ]);
@@ -43,11 +45,12 @@ internal static class ManifestText
             RangeOf([$"metadata/{size}-{Number(crc):x8}.checkpoint", "0", size, crc]),
             PartitionsOf(rest)),
         [[Format, "2", var time, .. var range], ["cluster", .. var cluster], ["choice", .. var choice],
-            ["directories", .. var directories], .. var rest] =>
+            ["directories", .. var directories], ["processes", .. var processes], .. var rest] =>
             new(string.Join(' ', cluster), Number(time), RangeOf(range), PartitionsOf(rest))
             {
                 Choice = TopicChoice.Parse(choice),
                 Directories = [.. directories.Select(IdOf)],
+                Processes = [.. processes.Select(IdOf)],
                 Settings =
                 [
                     .. rest.Where(static it => it[0] == "setting")
@@ -110,6 +113,8 @@ internal static class ManifestText
     }
 
     private static string OneLine(string text) => text.Replace('\n', ' ');
+
+    private static string TextOf(IReadOnlyList<Uuid> ids) => string.Concat(ids.Select(static it => $" {it}"));
 
     private static string TextOf(StoredRange it) => $"{it.Key} {it.Position} {it.SizeBytes} {it.Crc}";
 

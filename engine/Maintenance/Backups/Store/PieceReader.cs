@@ -13,7 +13,7 @@ namespace Testbed.Maintenance.Backups;
 /// </remarks>
 internal static class PieceReader
 {
-    private const int ReadsAtOnce = 8;
+    public const int ReadsAtOnce = 8;
 
     /// <param name="objects">The store.</param>
     /// <param name="pieces">The pieces, with those of each partition in their order.</param>
