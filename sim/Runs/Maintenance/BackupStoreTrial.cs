@@ -166,7 +166,7 @@ internal sealed class BackupStoreTrial
         }
         else if (BackupKeys.IsIn(key, BackupKeys.Manifests))
         {
-            _manifests[key] = ManifestText.TryParse(BackupText.TryRead(bytes)!)!;
+            _manifests[key] = BackupManifestText.TryParse(BackupText.TryRead(bytes)!)!;
         }
         else if (BackupKeys.IsIn(key, BackupKeys.Catalogs) && string.CompareOrdinal(key, _catalogKey) > 0)
         {

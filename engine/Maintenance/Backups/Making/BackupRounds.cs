@@ -190,7 +190,7 @@ internal sealed class BackupRounds(
             return;
         }
         _saveAt = Instant.Never;
-        var text = ManifestText.Write(manifest);
+        var text = BackupManifestText.Write(manifest);
         await _packs.Flush();
         await writer.SaveProgress(text);
         _saveAt = Shard.Now.PlusMs(long.Max(options.LeaseMs / 2, Shard.Now.MsSince(_beganAt) / 4));

@@ -64,7 +64,9 @@ internal sealed class BackupStore
 
     /// <summary>Returns null if the manifest is missing or damaged.</summary>
     public async EngineTask<BackupManifest?> TryManifest(string key) =>
-        await Objects.ReadText(new(key, SizeOf(key))) is { } lines ? ManifestText.TryParse(lines) : null;
+        await Objects.ReadText(new(key, SizeOf(key))) is { } lines
+            ? BackupManifestText.TryParse(lines)
+            : null;
 
     /// <summary>Hands each manifest over, or null for one that is missing or damaged.</summary>
     public EngineTask ReadEach(IEnumerable<string> keys, Action<string, BackupManifest?> use) =>

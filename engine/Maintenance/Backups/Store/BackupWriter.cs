@@ -62,7 +62,7 @@ internal sealed class BackupWriter(BackupStore store, BackupLease lease)
     public async EngineTask<string> Add(BackupManifest manifest)
     {
         var key = $"{NewKey(BackupKeys.Manifests)}-{manifest.Id}";
-        await store.Objects.Put(key, ManifestText.Write(manifest));
+        await store.Objects.Put(key, BackupManifestText.Write(manifest));
         await Commit(_catalog with { Backups = [.. _catalog.Backups, key], Unfinished = null });
         return key;
     }

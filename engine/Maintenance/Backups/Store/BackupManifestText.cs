@@ -20,7 +20,7 @@ namespace Testbed.Maintenance.Backups;
 ///   piece BASE END FIRST-END LAST-CRC RANGE         piece BASE END SIZE CRC
 /// </code>
 /// </remarks>
-internal static class ManifestText
+internal static class BackupManifestText
 {
     private const string Format = "testbed-backup";
     private const string Compacted = "compacted";
