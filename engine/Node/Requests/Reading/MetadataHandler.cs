@@ -59,7 +59,7 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
         {
             if (query.Access.Covers(AclResource.Topic, topic.Name))
             {
-                query.Prepared[topic.Id] = new(topic, PartitionsOf(topic, query));
+                query.Prepared[topic.Id] = new(topic, PartitionsOf(topic, query), !IsSilent);
             }
             yield return 1 + topic.Partitions.Count;
         }
@@ -208,6 +208,9 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
             ? new NodeId(only)
             : _node.LeaderOf(topic, partition);
 
+    /// <summary>Without its controller, a broker hides some leaders that the topic's image has.</summary>
+    private bool IsSilent => _node.Self.Silence.LacksController;
+
     private MetadataResponseTopic Describe(TopicImage topic, Query query) => new()
     {
         Name = topic.Name,
@@ -222,7 +225,7 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
     private List<MetadataResponsePartition> PartitionsOf(TopicImage topic, Query query)
     {
         var count = int.Min(topic.Partitions.Count, _node.Visibility.PartitionCount(topic));
-        if (!_node.Self.Silence.LacksController && query.Prepared.TryGetValue(topic.Id, out var prepared)
+        if (!IsSilent && query.Prepared.TryGetValue(topic.Id, out var prepared) && prepared.IsReusable
             && ReferenceEquals(prepared.Topic, topic) && prepared.Partitions.Count == count)
         {
             return prepared.Partitions;
@@ -252,5 +255,6 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
     }
 
     /// <summary>A topic as it was before a pause, and its partitions as they were described then.</summary>
-    private sealed record PreparedTopic(TopicImage Topic, List<MetadataResponsePartition> Partitions);
+    private sealed record PreparedTopic(
+        TopicImage Topic, List<MetadataResponsePartition> Partitions, bool IsReusable);
 }
