@@ -176,7 +176,7 @@ internal sealed class GroupCoordinator : IMetadataWatcher, IWork
             if (partition.Led.IsLoaded && partition.MayChange()
                 && !_node.WasRestoredWithin(partition.Groups.OffsetsRetentionMs))
             {
-                if (partition.Groups.Expire())
+                if (partition.Groups.Expire() && _node.RestoredMs is not null)
                 {
                     _node.Shard.Trace.Mark("group-offsets-expired");
                 }
