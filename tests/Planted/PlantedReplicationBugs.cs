@@ -113,8 +113,8 @@ internal static class PlantedReplicationBugs
         new("restored-copy-trusted", ["I10", "I1", "I2", "lost-write"], [
             new(
                 "engine/Node/Metadata/IncarnationFile.cs",
-                "{await FilesOf(disk)}",
-                "{(await FilesOf(disk)).Length}"),
+                "{Shortened(await disk.FilesId())}",
+                "{(await disk.FilesId()).Length}"),
         ]) { Replicas = Most },
 
         // The broker trusts a log that ends below the offset that the previous process had written, because

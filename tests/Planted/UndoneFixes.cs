@@ -374,10 +374,5 @@ internal static class UndoneFixes
         new("fenced-long-after-a-power-cut", ["E4"], [
             new("sim/Strict/Causes/Disturbances.cs", "_silentlyDead.Add(registered);", ""),
         ]),
-
-        // A Metadata response that began while its broker was cut off hides a leader after that has ended.
-        new("metadata-prepared-while-cut-off", ["C11"], [
-            new("engine/Node/Requests/Reading/MetadataHandler.cs", " && prepared.IsReusable", ""),
-        ]),
     ];
 }

@@ -79,19 +79,19 @@ internal static class IncarnationFile
         var (_, text) = await AtomicText.Read(disk, FileName);
         return text?.Split(' ') is [var number, _, _, ..]
             && long.TryParse(number, CultureInfo.InvariantCulture, out var epoch)
-                ? (epoch, !text.EndsWith(await FilesOf(disk), StringComparison.Ordinal))
+                ? (epoch, !text.EndsWith(Shortened(await disk.FilesId()), StringComparison.Ordinal))
                 : (NoEpoch, false);
     }
 
     private static async EngineTask<string> CacheOf(IShard shard, IDisk disk) =>
-        $"{shard.BootId} {disk.MountId} {await FilesOf(disk)}";
+        $"{shard.BootId} {disk.MountId} {Shortened(await disk.FilesId())}";
 
     /// <summary>
     /// Leaves out the creation time after the plus sign. The ctime shows a copy too, and release 7 writes and
     /// expects the id without it.
     /// </summary>
-    private static async EngineTask<string> FilesOf(IDisk disk) =>
-        string.Join('-', (await disk.FilesId()).Split('-').Select(static part => part.Split('+')[0]));
+    private static string Shortened(string filesId) =>
+        string.Join('-', filesId.Split('-').Select(static part => part.Split('+')[0]));
 
     /// <summary>
     /// Returns the file's epoch if its ids still match; otherwise -1. Files from older Testbed releases have
