@@ -33,6 +33,11 @@ public sealed class LongestLogTests
         Assert.Equal(new PossibleLoss(LossCause.Restart, new Offset(lossStart)), choice.Loss);
     }
 
+    [Fact]
+    public void An_earlier_loss_does_not_hide_an_unclean_election() => Assert.Equal(
+        new(LossCause.UncleanElection, new(9)),
+        new PossibleLoss(LossCause.UncleanElection, new(13)).With(new(LossCause.Restart, new(9))));
+
     [Theory]
     [InlineData("")]
     [InlineData("5:0 50")]
