@@ -20,10 +20,9 @@ namespace Testbed.Tests.Interop;
 /// <summary>Sends extreme requests to a node with the heap of a container of 512 MiB.</summary>
 public sealed class ExtremeRequestTests(ITestOutputHelper output)
 {
-    private const int LongRounds = 10;
+    private const int Rounds = 10;
     private const int SucceededApisMin = 45;
 
-    private static readonly int RoundsMin = LongTheoryAttribute.IsWanted ? LongRounds : 2;
     private static readonly string[]? Apis = Environment.GetEnvironmentVariable("EXTREME_APIS")?.Split(',');
 
     [LongFact]
@@ -91,7 +90,7 @@ public sealed class ExtremeRequestTests(ITestOutputHelper output)
         var (time, minutes) = (Stopwatch.StartNew(), Variable("EXTREME_MINUTES") ?? 0);
         try
         {
-            for (var round = 0; round < RoundsOf(client) || time.Elapsed.TotalMinutes < minutes; round++)
+            for (var round = 0; round < Rounds || time.Elapsed.TotalMinutes < minutes; round++)
             {
                 client.SendRound(Apis);
             }
@@ -106,10 +105,6 @@ public sealed class ExtremeRequestTests(ITestOutputHelper output)
             output.WriteLine(string.Join('\n', client.Report));
         }
     }
-
-    /// <summary>Further rounds follow while too few APIs have accepted a request.</summary>
-    private static int RoundsOf(ExtremeClient client) =>
-        client.SucceededApiCount < SucceededApisMin ? LongRounds : RoundsMin;
 
     private static int? Variable(string name) => Environment.GetEnvironmentVariable(name) is { } text
         ? int.Parse(text, CultureInfo.InvariantCulture)
