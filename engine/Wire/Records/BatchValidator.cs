@@ -40,7 +40,7 @@ internal static class BatchValidator
             return new BatchVerdict(badOutline);
         }
         var batch = new RecordBatch(records);
-        if (RefusalOfHeader(batch) is { } badHeader)
+        if (RefusalOfHeader(batch, rules) is { } badHeader)
         {
             return new BatchVerdict(badHeader);
         }
@@ -175,13 +175,13 @@ internal static class BatchValidator
         BatchRefusal.OfFraming(ErrorCode.CorruptMessage, message);
 
     /// <summary>Checks the header fields that do not depend on the records.</summary>
-    private static BatchRefusal? RefusalOfHeader(RecordBatch batch)
+    private static BatchRefusal? RefusalOfHeader(RecordBatch batch, ProduceRules rules)
     {
-        var flaw = FlawOfOffsets(batch) ?? FlawOfAttributes(batch) ?? FlawOfProducer(batch);
+        var flaw = FlawOfOffsets(batch, rules) ?? FlawOfAttributes(batch) ?? FlawOfProducer(batch);
         return flaw is null ? null : BatchRefusal.OfContent(ErrorCode.InvalidRecord, flaw);
     }
 
-    private static string? FlawOfOffsets(RecordBatch batch)
+    private static string? FlawOfOffsets(RecordBatch batch, ProduceRules rules)
     {
         if (batch.LastOffsetDelta < 0)
         {
@@ -191,7 +191,7 @@ internal static class BatchValidator
         {
             return $"Invalid count of records {batch.RecordsCount}";
         }
-        return batch.LastOffsetDelta != batch.RecordsCount - 1
+        return batch.LastOffsetDelta - rules.SkippedOffsets != batch.RecordsCount - 1
             ? $"The last offset delta {batch.LastOffsetDelta} does not fit {batch.RecordsCount} records"
             : null;
     }
@@ -238,17 +238,19 @@ internal static class BatchValidator
         var latest = new LatestTimestamp();
         var window = TimestampWindow.Of(rules, nowMs);
         List<RecordError>? errors = null;
-        var hasTimestampError = false;
+        var (hasTimestampError, deltaMin) = (false, 0);
         while (reader.TryRead(out var record))
         {
             var index = reader.ReadCount - 1;
-            if (FlawOfForm(record, index) is { } flaw)
+            if (FlawOfForm(record, index, deltaMin, index + rules.SkippedOffsets) is { } flaw)
             {
                 return Malformed(flaw);
             }
+            deltaMin = record.OffsetDelta + 1;
+
             // Ignore the batch's timestamp type, because only the topic can select LogAppendTime.
             var timestampMs = unchecked(batch.BaseTimestamp + record.TimestampDelta);
-            latest.See(timestampMs, index);
+            latest.See(timestampMs, record.OffsetDelta);
             var error = FlawOf(record, timestampMs, batch, rules, window);
             if (error != RecordFlaw.None)
             {
@@ -269,13 +271,15 @@ internal static class BatchValidator
             : RefusalOf(errors, hasTimestampError);
     }
 
-    private static string? FlawOfForm(in RecordView record, int index)
+    private static string? FlawOfForm(in RecordView record, int index, int deltaMin, int deltaMax)
     {
         if (record.Attributes != 0)
         {
             return $"Record {index} has attributes {record.Attributes:x2}, none are assigned";
         }
-        return record.OffsetDelta != index ? $"Record {index} has offset delta {record.OffsetDelta}" : null;
+        return record.OffsetDelta < deltaMin || record.OffsetDelta > deltaMax
+            ? $"Record {index} has offset delta {record.OffsetDelta}"
+            : null;
     }
 
     private static RecordFlaw FlawOf(

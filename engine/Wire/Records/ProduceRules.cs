@@ -40,6 +40,9 @@ internal sealed record ProduceRules
     /// decompression.
     /// </summary>
     public int UnpackedAtOnceMaxBytes { get; init; } = Limits.UncompressedMaxBytes;
+
+    /// <summary>The offsets within the batch that have no record. Only a restore may leave any.</summary>
+    public int SkippedOffsets { get; init; }
 }
 
 /// <summary>The inclusive range of create times that a topic currently accepts.</summary>

@@ -4,7 +4,6 @@ using Testbed.Client;
 using Testbed.Compression;
 using Testbed.Foundation;
 using Testbed.Log;
-using Testbed.Node.Authorization;
 using Testbed.Node.Replication;
 using Testbed.Node.Serving;
 using Testbed.Node.Transactions;
@@ -56,17 +55,17 @@ internal sealed class BatchAppender(NodeContext node, WriteVerifier verifier)
             ? ProduceOutcome.Refused(ErrorCode.NotEnoughReplicas, null, StartOf(partition))
             : part.ExpectedEnd >= 0 && !ConditionalAppend.TryAdmit(partition, part)
             ? ProduceOutcome.Refused(ConditionalAppend.Lost, null, StartOf(partition))
-            : part.SkippedOffsets != 0 ? Skip(attempt.Exchange.Access, partition, part)
+            : part.SkippedOffsets != 0 ? Skip(attempt, partition, part)
             : AppendBatch(attempt, partition, MemoryMarshal.AsMemory(part.Records.Memory));
     }
 
     /// <summary>See <see cref="ConditionalAppend.Skipping"/>. Ordinary producers may not do this.</summary>
     private ProduceOutcome Skip(
-        in RequestAccess access, Partition partition, ProduceRequestPartitionProduceData part)
+        in Attempt attempt, Partition partition, ProduceRequestPartitionProduceData part)
     {
-        var isValid = part is { ExpectedEnd: >= 0, Records.SizeBytes: 0 }
-            && part.SkippedOffsets is > 0 and <= ConditionalAppend.SkippedOffsetsMax;
-        var error = !access.Has(AclOperation.Alter, AclResource.Topic, partition.Name.Topic)
+        var isValid =
+            part is { ExpectedEnd: >= 0, SkippedOffsets: > 0 and <= ConditionalAppend.SkippedOffsetsMax };
+        var error = !attempt.Exchange.Access.Has(AclOperation.Alter, AclResource.Topic, partition.Name.Topic)
                 ? ErrorCode.TopicAuthorizationFailed
             : !isValid ? ErrorCode.InvalidRecord
             : !partition.Log.LogDir.Room.Admits(SpaceUse.Records) ? ErrorCode.KafkaStorageError
@@ -75,6 +74,15 @@ internal sealed class BatchAppender(NodeContext node, WriteVerifier verifier)
         {
             return ProduceOutcome.Refused(error, null, Offset.None);
         }
+        if (part.Records.SizeBytes > 0)
+        {
+            var rules = partition.Settings.Produce with
+            {
+                SkippedOffsets = part.SkippedOffsets,
+                Codec = null,
+            };
+            return ValidateAndAppend(attempt, partition, MemoryMarshal.AsMemory(part.Records.Memory), rules);
+        }
         var appended = ConditionalAppend.Skip(partition, node.Shard.Buffers, part.SkippedOffsets);
         return new(appended.BaseOffset, appended.EndOffset) { LogStartOffset = StartOf(partition) };
     }
@@ -82,11 +90,16 @@ internal sealed class BatchAppender(NodeContext node, WriteVerifier verifier)
     /// <summary>Validates and appends a batch. Most batches are patched in place and never copied.</summary>
     private ProduceOutcome AppendBatch(in Attempt attempt, Partition partition, Memory<byte> records)
     {
-        var (rules, version) = (partition.Settings.Produce, attempt.Exchange.Version);
-        if (attempt.Exchange.Relayed?.FactsOf(records, rules) is { } facts)
-        {
-            return AppendChecked(attempt, partition, records, facts);
-        }
+        var rules = partition.Settings.Produce;
+        return attempt.Exchange.Relayed?.FactsOf(records, rules) is { } facts
+            ? AppendChecked(attempt, partition, records, facts)
+            : ValidateAndAppend(attempt, partition, records, rules);
+    }
+
+    private ProduceOutcome ValidateAndAppend(
+        in Attempt attempt, Partition partition, Memory<byte> records, ProduceRules rules)
+    {
+        var version = attempt.Exchange.Version;
         var verdict = BatchValidator.Validate(records.Span, rules, version, node.Shard.WallMs, _unpacked);
         var outcome = verdict.IsOk ? AppendChecked(attempt, partition, records, verdict.Facts)
             : IsStored(partition, records, verdict, out var stored) ? stored

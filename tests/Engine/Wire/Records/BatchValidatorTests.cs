@@ -36,6 +36,23 @@ public sealed class BatchValidatorTests
             verdict.Facts);
     }
 
+    [Theory]
+    [InlineData(0, 4, 3, true)]
+    [InlineData(0, 4, 0, false)]
+    [InlineData(0, 4, 2, false)]
+    [InlineData(0, 5, 3, false)]
+    [InlineData(2, 2, 3, false)]
+    [InlineData(-1, 4, 3, false)]
+    public void A_batch_may_skip_only_the_announced_offsets(int first, int second, int skipped, bool isOk)
+    {
+        var batch = Batches.OfEncoded(RecordAt(first) + RecordAt(second), count: 2).With(
+            static it => BinaryPrimitives.WriteInt32BigEndian(it.AsSpan(BatchLayout.LastOffsetDelta), 4));
+
+        Assert.Equal(isOk, Judging.Of(batch, new() { SkippedOffsets = skipped }).IsOk);
+
+        static string RecordAt(int delta) => $"0c 00 00 {(delta << 1) ^ (delta >> 31):x2} 01 01 00";
+    }
+
     [Fact]
     public void No_batch_at_all_is_an_invalid_record() => AssertOutline(ErrorCode.InvalidRecord, []);
 
