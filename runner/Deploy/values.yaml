@@ -55,6 +55,19 @@ tieredStorage:
   region: ""
   existingSecret: ""    # has AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY; not needed with a role
 
+backup:
+  schedule: ""          # turns backups on; as for cron, such as "30 2 * * *"
+  timeZone: ""          # of the schedule; by default that of Kubernetes' controllers
+  url: ""               # s3://BUCKET/PREFIX, with the three values below as for tieredStorage
+  endpoint: ""
+  region: ""
+  existingSecret: ""
+  existingClaim: ""     # in place of url: a volume that gets the backups
+  keep: 0               # as --keep and --keep-days of `testbed backup create`; without them, all backups stay
+  keepDays: 0
+  excludeTopics: []
+  resources: {}         # by default a request of 256Mi
+
 pdb: {create: true, maxUnavailable: 1}
 
 rollout:

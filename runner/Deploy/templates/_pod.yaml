@@ -3,7 +3,6 @@
 {{- $set := .set }}
 {{- $scheme := include "testbed.scheme" . }}
 {{- $hasProfile := include "testbed.hasProfile" . }}
-{{- $hasOwnAuthority := or (.Values.tls.ca).existingSecret (.Values.tls.ca).existingConfigMap }}
 {{- with .Values -}}
 metadata:
   labels: {{- merge (dict "app" $set) .podLabels | toYaml | nindent 4 }}
@@ -43,12 +42,7 @@ spec:
       labelSelector:
         matchLabels: {app: {{ $set }}}
   {{- end }}
-  {{- with concat .image.pullSecrets ((.global).imagePullSecrets | default list) }}
-  imagePullSecrets:
-    {{- range . }}
-    - name: {{ if kindIs "map" . }}{{ quote .name }}{{ else }}{{ quote . }}{{ end }}
-    {{- end }}
-  {{- end }}
+  {{- include "testbed.pullSecrets" $ }}
   containers:
     - name: testbed
       image: {{ include "testbed.image" $ }}
@@ -89,34 +83,11 @@ spec:
           drop: [ALL]
       volumeMounts:
         - {name: data, mountPath: /var/lib/kafka/data}
-        {{- if .tls.existingSecret }}
-        - {name: tls, mountPath: /etc/testbed/tls, readOnly: true}
-        {{- end }}
-        {{- if $hasOwnAuthority }}
-        - {name: authority, mountPath: /etc/testbed/authority, readOnly: true}
-        {{- end }}
-        {{- if $hasProfile }}
-        - {name: profile, mountPath: /etc/testbed/client/testbed, readOnly: true}
-        {{- end }}
+        {{- include "testbed.loginMounts" $ }}
         {{- with .extraVolumeMounts }}{{ toYaml . | nindent 8 }}{{ end }}
   {{- if or $hasProfile .extraVolumes }}
   volumes:
-    {{- with .tls.existingSecret }}
-    - name: tls
-      secret: {secretName: {{ quote . }}}
-    {{- end }}
-    {{- with (.tls.ca).existingSecret }}
-    - name: authority
-      secret: {secretName: {{ quote . }}}
-    {{- end }}
-    {{- with (.tls.ca).existingConfigMap }}
-    - name: authority
-      configMap: {name: {{ quote . }}}
-    {{- end }}
-    {{- if $hasProfile }}
-    - name: profile
-      configMap: {name: {{ include "testbed.name" $ }}-profile}
-    {{- end }}
+    {{- include "testbed.loginVolumes" $ }}
     {{- with .extraVolumes }}{{ toYaml . | nindent 4 }}{{ end }}
   {{- end }}
 {{- end }}

@@ -7,6 +7,7 @@ keeps that rule while the namespace is open, because port 9093 would otherwise o
 {{- $policy := .Values.networkPolicy | default dict }}
 {{- $creates := ne (toString $policy.create) "false" }}
 {{- $own := dict "key" "app" "operator" "In" "values" (include "testbed.sets" . | splitList " ") }}
+{{- $backup := print (include "testbed.name" .) "-backup" }}
 {{- $isIsolated := and $creates (include "testbed.isIsolated" .) }}
 {{- $staysOpen := and $creates (not $isIsolated) (include "testbed.admitsEveryone" .) }}
 {{- if and $creates (or $policy.clients $isIsolated $staysOpen) }}
@@ -22,6 +23,12 @@ spec:
     - from:
         - podSelector:
             matchExpressions: [{{ toJson $own }}]
+    {{- if (.Values.backup).schedule }}
+    - ports: [{protocol: TCP, port: 9092}]
+      from:
+        - podSelector:
+            matchLabels: {app: {{ $backup }}}
+    {{- end }}
     {{- with $policy.controllerClients }}
     - ports: [{protocol: TCP, port: 9093}]
       from: {{- toYaml . | nindent 8 }}
@@ -49,7 +56,8 @@ metadata:
   name: {{ include "testbed.name" . }}-egress
 spec:
   podSelector:
-    matchExpressions: [{{ toJson $own }}]
+    {{- $senders := append $own.values (and (.Values.backup).schedule $backup) | compact }}
+    matchExpressions: [{{ merge (dict "values" $senders) $own | toJson }}]
   policyTypes: [Egress]
   egress:
     - to:

@@ -6,8 +6,8 @@
 {{- $outside := .externalAccess }}
 {{- $hasLogin := or .sasl.existingSecret .tls.requireClientCertificate }}
 {{- range $part, $switch := dict "tls" "existingSecret" "sasl" "existingSecret" "rack" "enabled"
-    "externalAccess" "type" "tieredStorage" "url" "controller" "controllerOnly" }}
-  {{- range $key, $value := omit (get $.Values $part) "replicaCount" }}
+    "externalAccess" "type" "tieredStorage" "url" "controller" "controllerOnly" "backup" "schedule" }}
+  {{- range $key, $value := omit (get $.Values $part | default dict) "replicaCount" }}
     {{- if and $value (not (index $.Values $part $switch)) }}
       {{- fail (printf "%s.%s has no effect without %s.%s" $part $key $part $switch) }}
     {{- end }}
@@ -112,6 +112,19 @@
       {{- fail (printf "%s.resources requests %v of %s, but has the limit %v; set both"
           $role $request $kind $limit) }}
     {{- end }}
+  {{- end }}
+{{- end }}
+{{- with and (.backup).schedule .backup }}
+  {{- if eq (not .url) (not .existingClaim) }}
+    {{- fail "backup.schedule needs either backup.url or backup.existingClaim" }}
+  {{- end }}
+  {{- range $key, $value := pick . "endpoint" "region" "existingSecret" }}
+    {{- if and $value (not $.Values.backup.url) }}
+      {{- fail (printf "backup.%s has no effect without backup.url" $key) }}
+    {{- end }}
+  {{- end }}
+  {{- if and .url (eq (trimSuffix "/" .url) (trimSuffix "/" $.Values.tieredStorage.url)) }}
+    {{- fail "give backup.url another bucket or prefix than tieredStorage.url" }}
   {{- end }}
 {{- end }}
 {{- if hasKey .podLabels "app" }}

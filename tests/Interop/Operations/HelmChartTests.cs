@@ -11,6 +11,7 @@ namespace Testbed.Tests.Interop;
 /// <summary>Renders the Helm chart, and runs its pods as processes, without an API server.</summary>
 public sealed class HelmChartTests
 {
+    private const string Backups = "backup.schedule=@daily,backup.url=s3://a,";
     private const string Controllers = "networkPolicy.controllerClients[0].ipBlock.cidr=::1/128";
     private const string Open = "externalAccess.allowAnonymous=true,externalAccess.type=";
 
@@ -77,6 +78,9 @@ public sealed class HelmChartTests
     [InlineData("networkPolicy.create=false,networkPolicy.clients[0].ipBlock.cidr=::1/128", "no effect")]
     [InlineData("networkPolicy.clients[0].app=shop", "app")]
     [InlineData(Controllers, "set networkPolicy.clients")]
+    [InlineData("backup.url=s3://a", "no effect without backup.schedule")]
+    [InlineData("backup.schedule=@daily", "either backup.url or backup.existingClaim")]
+    [InlineData("backup.schedule=@daily,backup.existingClaim=a,backup.region=b", "without backup.url")]
     [InlineData("podAntiAffinityPreset=soft,affinity.podAntiAffinity.a=b", "no effect")]
     public async Task A_wrong_value_is_refused(string values, string words, string flag = "--set")
     {
@@ -105,6 +109,8 @@ public sealed class HelmChartTests
     [InlineData("tls.existingSecret=a,tls.ca.existingSecret=b", "secret: {secretName: \"b\"}")]
     [InlineData(Controllers + ",networkPolicy.clients[0].ipBlock.cidr=::/0", "port: 9093}]\n      from:\n")]
     [InlineData("affinity.nodeAffinity.a=b", "a: b\n        podAntiAffinity:\n          requiredDuring")]
+    [InlineData(Backups + "networkPolicy.clients[0].ipBlock.cidr=::/0", "matchLabels: {app: testbed-backup}")]
+    [InlineData(Backups + "backup.keepDays=30", "- --keep-days=30\n")]
     [InlineData("podAntiAffinityPreset=soft", "podAntiAffinity:\n          preferredDuring")]
     [InlineData(Open + "NodePort,externalAccess.nodePorts={1,2,3}", "externalTrafficPolicy: Local")]
     public async Task A_value_reaches_the_objects(string values, string text, string flag = "--set") =>
@@ -116,7 +122,7 @@ public sealed class HelmChartTests
 
     [FactWith(Need.Long | Need.Helm | Need.KafkaJs)]
     public async Task Separate_controllers_with_logins_survive_a_rolling_restart() =>
-        Assert.Equal("racks: a,b,c; scraped: 6; restarted: 6", await Roll(Values("separate")));
+        Assert.Equal("racks: a,b,c; scraped: 6; backed up; restarted: 6", await Roll(Values("separate")));
 
     [FactWith(Need.Long | Need.Helm | Need.KafkaJs | Need.S3)]
     public async Task Tiered_brokers_with_certificates_survive_a_rolling_restart()
@@ -126,8 +132,10 @@ public sealed class HelmChartTests
         {
             await store.InitializeAsync();
             Assert.Equal(
-                "racks: a,b,c,a; scraped: 4; uploaded; restarted: 4",
-                await Roll(Values("tiered"), $"--set=tieredStorage.endpoint={store.Endpoint}"));
+                "racks: a,b,c,a; scraped: 4; uploaded; backed up; restarted: 4",
+                await Roll(
+                    Values("tiered"),
+                    $"--set=tieredStorage.endpoint={store.Endpoint},backup.endpoint={store.Endpoint}"));
         }
         finally
         {

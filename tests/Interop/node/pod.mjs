@@ -33,11 +33,15 @@ export class Pod {
     return Object.entries(selector).every(([name, value]) => this.labels[name] === value);
   }
 
+  // Runs the pod of a job to its end.
+  complete() {
+    this.#prepare();
+    return this.exec(...this.container.args.map(it => this.#local(it)));
+  }
+
   async start() {
-    const image = { PATH: process.env.PATH, HOME: resolve('.'), TESTBED_IMAGE_CONFIG: resolve('no-file') };
-    this.container.volumeMounts.forEach(it => this.#mount(it));
-    const env = this.env = { ...image, ...this.#variables() };
-    this.process = spawn('./testbed', this.container.args ?? ['start'], { env, stdio: ['ignore', 2, 2] });
+    this.#prepare();
+    this.process = spawn('./testbed', this.container.args ?? ['start'], { env: this.env, stdio: ['ignore', 2, 2] });
     await until(this.name, () => {
       assert.equal(this.process.exitCode, null, `${this.name} has ended`);
       return this.#passes(this.container.readinessProbe);
@@ -62,6 +66,12 @@ export class Pod {
     return new Promise(done => ({ http, https })[scheme.toLowerCase()]
       .get({ host: this.address, port: number, path, ...options }, it => done(it.resume().statusCode))
       .on('error', error => done(error.message)));
+  }
+
+  #prepare() {
+    const image = { PATH: process.env.PATH, HOME: resolve('.'), TESTBED_IMAGE_CONFIG: resolve('no-file') };
+    this.container.volumeMounts.forEach(it => this.#mount(it));
+    this.env = { ...image, ...this.#variables() };
   }
 
   async #passes(probe) {
@@ -98,8 +108,9 @@ export class Pod {
   #mount({ name, mountPath }) {
     const folder = this.#root + mountPath;
     mkdirSync(folder, { recursive: true });
-    if (!this.set.spec.volumeClaimTemplates.some(it => it.metadata.name === name)) {
-      const { secret, configMap } = this.spec.volumes.find(it => it.name === name);
+    const isClaimed = this.set.spec.volumeClaimTemplates?.some(it => it.metadata.name === name);
+    const { secret, configMap } = isClaimed ? {} : this.spec.volumes.find(it => it.name === name);
+    if (secret || configMap) {
       const { secrets, configMaps } = this.cluster;
       const files = secret ? secrets[secret.secretName] : configMaps[configMap.name];
       for (const [file, text] of Object.entries(files)) {

@@ -43,6 +43,7 @@ const racks = (await testbed('brokers --json')).stdout.matchAll(/"rack":"(\w+)"/
 console.log(`racks: ${[...racks].map(it => it[1]).join() || 'none'}`);
 for (const monitor of all('PodMonitor')) await scrape(monitor.spec);
 if (setting('REMOTE_LOG_STORAGE_URL')) await upload();
+for (const job of all('CronJob')) await backUp(job);
 await restartAll();
 await replaceVolume();
 process.exit(0);
@@ -122,6 +123,14 @@ async function upload() {
     return /old:0:\d/.test((await testbed('offsets --topic old --time latest-tiered')).stdout);
   });
   console.log('uploaded');
+}
+
+async function backUp({ metadata, spec: { jobTemplate } }) {
+  const pod = new Pod(cluster, { metadata, spec: jobTemplate.spec }, 0, addresses.splice(0, 2));
+  assert(!pod.matches(inside.spec.selector));
+  const [, id] = /^made backup (\S+):/.exec((await pod.complete()).stdout);
+  await until('its age', async () => (await testbed('health --wait 60')).stdout.includes(`last whole backup: ${id}`));
+  console.log('backed up');
 }
 
 // As in Kubernetes, the sets restart at the same time, and each from its last pod on.

@@ -11,3 +11,4 @@ externalAccess:
   loadBalancerClass: shop.test/balancer
   annotations: {external-dns.alpha.kubernetes.io/hostname: "{host}"}
 metrics: {podMonitor: true, prometheusRule: true, dashboard: true, user: prometheus}
+backup: {schedule: "@daily", existingClaim: backups, keepDays: 30}
