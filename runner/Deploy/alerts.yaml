@@ -116,6 +116,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A certificate of {{ $labels.instance }} ends soon, or has ended. Its log names the listener."
+      # The series exists after the first backup. Eight days suit a weekly job; lower them for a more frequent one.
+      - alert: TestbedBackupOld
+        expr: min by (job) (testbed_backup_age_seconds) > 8 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The last whole backup of {{ $labels.job }} is {{ $value | humanizeDuration }} old. Check the job that makes them."
       - alert: TestbedBrokerSick
         expr: testbed_problem{kind=~"broker-demoted|disk-slow"} > 0
         for: 1m

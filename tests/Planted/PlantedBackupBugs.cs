@@ -6,6 +6,7 @@ namespace Testbed.Tests.Planted;
 internal static class PlantedBackupBugs
 {
     private const string Making = "engine/Maintenance/Backups/Making";
+    private const string Topics = "engine/Maintenance/Backups/Topics";
     private const string Store = "engine/Maintenance/Backups/Store";
 
     public static IReadOnlyList<PlantedBug> All { get; } =
@@ -16,6 +17,12 @@ internal static class PlantedBackupBugs
                 $"{Making}/BackupBasis.cs",
                 "(bytes.IsEmpty)",
                 "(bytes.IsEmpty && writer.Store.SizeOf(it.Piece.Range.Key) == 0)"),
+        ]) { Replicas = 3 },
+
+        // The store has no lease, so two jobs write and prune at once.
+        new("overlapping-backups-leave-none", ["V13"], [
+            new($"{Store}/BackupLease.cs", "content == Free ||", "content != key ||"),
+            new($"{Store}/BackupLease.cs", "?.Key == Key;", "?.Key != Free;"),
         ]) { Replicas = 3 },
 
         // A job that has lost its lease during a pause reports its backup, and deletes objects.
@@ -40,6 +47,16 @@ internal static class PlantedBackupBugs
                 $"{Making}/PartitionCopy.cs",
                 "!(cutMs - saved.FreshMs < ends",
                 "(cutMs - saved.FreshMs >= ends"),
+        ]) { Replicas = 3 },
+
+        // A topic that had its retention from the brokers' files gets the default in the restored cluster.
+        new("restore-forgets-retention-of-settings-file", ["V14"], [
+            new($"{Making}/CutAttempt.cs", "DescribedConfigSource.StaticBroker or ", ""),
+        ]) { Replicas = 3 },
+
+        // The restore of one topic takes a transaction for aborted, although its commit was decided.
+        new("topic-restore-splits-a-transaction", ["V14"], [
+            new($"{Topics}/CommittingTransactions.cs", "Status.PrepareCommit", "Status.Empty"),
         ]) { Replicas = 3 },
 
         // A restored cluster counts the age of its backup against the offsets of its groups.

@@ -66,4 +66,7 @@ internal enum StopCause
 
     /// <summary>Kafka could not start on this cluster's directories.</summary>
     TooNewForKafka,
+
+    /// <summary>The topic of a restore must be new.</summary>
+    TopicExists,
 }

@@ -1,3 +1,4 @@
+using System;
 using Testbed.Compression;
 using Testbed.Foundation;
 using Testbed.Log;
@@ -65,7 +66,8 @@ internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoor
         return problem;
     }
 
-    private string? Take(byte[] bytes, ref Offset next)
+    /// <summary>Replays whole batches. Returns an error message or null.</summary>
+    public string? Take(ReadOnlySpan<byte> bytes, ref Offset next)
     {
         var batches = new RecordBatchReader(bytes);
         while (batches.TryRead(out var batch))

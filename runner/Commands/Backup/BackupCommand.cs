@@ -25,11 +25,13 @@ internal sealed class BackupCommand(Output output, BackupStoreFlags store)
     };
 
     public static Command Build(Output output) => new(
-        "backup", "Backs up a running cluster at one instant. `testbed format --from-backup` restores it.")
+        "backup",
+        "Backs up a running cluster, and restores topics. `testbed format --from-backup` restores all.")
     {
         new BackupCreateCommand(output).Build(),
         new BackupCommand(output, new("--from", "The store with the backups.")).List(),
         new BackupCommand(output, new("--from", "The store with the backup.")).Verify(),
+        new BackupRestoreCommand(output).Build(),
         new BackupCommand(output, new("--from", "The store with the backup.")).Delete(),
     };
 

@@ -131,9 +131,13 @@ internal sealed class BackupCreateCommand(Output output)
             : $"{progress.DoneBytes / 1e6:F0} of about {progress.TotalBytes / 1e6:F0} MB");
         var report = await running;
         Print(parsed, report, progress.CopiedBytes);
-        foreach (var topic in report.Manifest.UnknownExcluded)
+        foreach (var topic in report.UnknownExcluded)
         {
             parsed.Warn($"{_topics.Excluded.Name}: the cluster has no topic {topic}");
+        }
+        if (report.NoteProblem is { } problem)
+        {
+            parsed.Warn($"the backup is made, but testbed health and the metrics do not know it: {problem}");
         }
         objects.Notices.ToList().ForEach(parsed.Warn);
         WarnOfOthers(parsed, report);

@@ -83,6 +83,12 @@ internal sealed class NodeRestore(
         {
             output.WriteLine($"kept {same.Key} of the former brokers as a setting of {same.Count()} topics");
         }
+        var changes = settings.IsBroker ? cluster.ChangesBy(settings.Values) : [];
+        foreach (var ((name, former, present), count) in changes.CountBy(static it => it))
+        {
+            output.Error.WriteLine($"warning: this broker's settings change {name} of {count} topics from "
+                + $"{former} to {present}. Remove that from its file unless you want it");
+        }
         return null;
 
         async EngineTask<string?> Work(IShard shard)

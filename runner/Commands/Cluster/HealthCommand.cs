@@ -5,9 +5,11 @@ using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Maintenance.Backups;
 using Testbed.Maintenance.Health;
 using Testbed.Maintenance.Procedures;
 using Testbed.Operations;
+using Testbed.Operations.Cluster;
 using Testbed.Operations.Sessions;
 using Testbed.Runner.Commands.Clients;
 using Testbed.Runner.Commands.Flags;
@@ -77,8 +79,10 @@ internal sealed class HealthCommand
                 warnings.AddRange(
                     check.Quorum is null ? [] : await session.Maintain(UnfinishedWork.Find, cancel));
                 warnings.RemoveAll(it => filter.Kinds.Contains(it.Kind));
+                var backupMs =
+                    check.Quorum is null ? null : await session.Maintain(LastBackup.ReadTimeMs, cancel);
                 progress.Clear();
-                Print(output, check, warnings, parsed.GetValue(_json));
+                Print(output, check, warnings, BackupAge.Of(backupMs), parsed.GetValue(_json));
                 return check.Problems.Count == 0 ? ExitCode.Ok : ExitCode.Failed;
             }
             progress.Show(() => $"waiting: {check.Problems[0].Words}");
@@ -101,7 +105,8 @@ internal sealed class HealthCommand
         }
     }
 
-    private static void Print(Output output, HealthCheck check, List<ClusterProblem> warnings, bool isJson)
+    private static void Print(
+        Output output, HealthCheck check, List<ClusterProblem> warnings, BackupAge? backup, bool isJson)
     {
         var (summary, problems) = check;
         if (isJson)
@@ -112,6 +117,7 @@ internal sealed class HealthCommand
                 Problems = problems.Select(ProblemJson.Of),
                 Warnings = warnings.Select(ProblemJson.Of),
                 Unchecked = check.Unchecked.Select(ProblemJson.Of),
+                LastBackup = backup is null ? null : new { backup.Id, backup.AgeSeconds },
             });
         }
         else
@@ -122,6 +128,10 @@ internal sealed class HealthCommand
             foreach (var part in check.Unchecked)
             {
                 output.WriteLine($"not checked on {part.Words}.");
+            }
+            if (backup is not null)
+            {
+                output.WriteLine($"last whole backup: {backup.Words}");
             }
         }
         output.Flush();

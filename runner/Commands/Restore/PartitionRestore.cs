@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Maintenance.Restores;
 using Testbed.Operations;
 
 namespace Testbed.Runner.Commands.Restore;
@@ -25,10 +26,10 @@ internal sealed class PartitionRestore(StoredPartition stored, bool skipsDamage)
     public List<(long From, long End)> Skipped { get; } = [];
 
     /// <summary>Call this on the shard of both arguments.</summary>
-    public async EngineTask<bool> Run(RemoteLog remote, RestoreWriter writer)
+    public async EngineTask Run(RemoteLog remote, RestoreWriter writer)
     {
         var start = _manifest.StartBelow(_manifest.End).Value;
-        var first = await writer.FindStart(start);
+        var first = await writer.FindStart(start, _manifest.End.Value);
         var (batcher, from) = (new RestoreBatcher(remote.Shard.Buffers, first), long.Max(first, start));
         DoneBytes = _manifest.Segments.Where(it => it.End.Value <= from).Sum(static it => (long)it.SizeBytes);
         while (await Read(remote, new Offset(from)) is { } slice)
@@ -38,17 +39,14 @@ internal sealed class PartitionRestore(StoredPartition stored, bool skipsDamage)
                 from = SkipDamage(slice, from);
                 continue;
             }
-            var (pieces, sizeBytes) = (batcher.Add(slice, ref from), slice.Records.Length);
+            var pieces = batcher.Add(slice.Records.Span, slice.Aborted, ref from);
+            var sizeBytes = slice.Records.Length;
             slice.Release();
             await writer.Append(pieces);
             DoneBytes += sizeBytes;
         }
         await writer.Append(batcher.Finish(_manifest.End.Value));
-        if (start > 0)
-        {
-            await writer.DeleteBelow(start);
-        }
-        return true;
+        await writer.DeleteBelow(start);
     }
 
     /// <summary>Returns the next batches, the damage that hides them, or null at the end.</summary>

@@ -4,12 +4,15 @@ using System.CommandLine;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Maintenance.Restores;
 using Testbed.Net;
 using Testbed.Operations;
 using Testbed.Operations.Sessions;
 using Testbed.Operations.Stores;
+using Testbed.Operations.Topics;
 using Testbed.Runner.Commands.Flags;
 using Testbed.Runner.Commands.Terminal;
 using Testbed.Runner.Commands.Topics;
@@ -95,10 +98,17 @@ internal sealed class RestoreCommand(Output output, RestoreFlags flags, ParseRes
     {
         var name = parsed.GetValue(flags.ToTopic) ?? found[0].Name;
         await using var session = new ClientSession(flags.Client.Target(parsed));
-        var target = new RestoreTarget(session, name, cancel);
-        var stored = Choose(found, await target.FindId());
-        var configs = TopicConfigFlag.Read(parsed, flags.Config);
-        if (!await target.Begin(stored, parsed.GetValue(flags.ReplicationFactor) ?? -1, configs))
+        var existing = await new TopicAdminQueries(session, cancel).Describe([name]);
+        var stored = Choose(found, existing is [var only] ? only.Id : null);
+        var topic = new NewTopic(name, stored.PartitionCount, parsed.GetValue(flags.ReplicationFactor) ?? -1)
+        {
+            Configs = [.. stored.Description!.Configs],
+        };
+
+        // With the earlier retention, the cluster could delete the old records at once.
+        var configs = RestoreTarget.Keeping.SetItems(TopicConfigFlag.Read(parsed, flags.Config));
+        var target = await session.Maintain(async queries => new RestoreTarget(queries, name), cancel);
+        if (!await session.Maintain(_ => target.Begin(topic, [.. configs]), cancel))
         {
             output.Error.WriteLine($"Continuing the unfinished restore of {name}.");
         }
@@ -119,15 +129,16 @@ internal sealed class RestoreCommand(Output output, RestoreFlags flags, ParseRes
             output.Error.WriteLine($"The restore of {name} is unfinished. The same command continues it.");
             throw;
         }
-        await End(target, name);
+        await End(session, target, name);
         _printer.Result(stored, name, parts, target.Configs);
     }
 
-    private async Task End(RestoreTarget target, string name)
+    /// <summary>A signal does not interrupt this step, because its outcome would then be unknown.</summary>
+    private async Task End(ClientSession session, RestoreTarget target, string name)
     {
         try
         {
-            await target.End();
+            await session.Apply(_ => target.End([]), CancellationToken.None);
         }
         catch (CommandException)
         {
@@ -154,10 +165,10 @@ internal sealed class RestoreCommand(Output output, RestoreFlags flags, ParseRes
             MaxDegreeOfParallelism = PartitionsAtOnce,
             CancellationToken = cancel,
         };
-        await Parallel.ForEachAsync(parts, options, async (part, stop) => await session.Run(
-            client => part.Run(
+        await Parallel.ForEachAsync(parts, options, async (part, stop) => await session.Apply(
+            queries => part.Run(
                 new RemoteLog(shard, store, part.Stored.Keys, cache, unlimited),
-                new RestoreWriter(client, new TopicPartition(topic, part.Stored.Index))),
+                new RestoreWriter(queries, new TopicPartition(topic, part.Stored.Index))),
             stop));
     }
 }

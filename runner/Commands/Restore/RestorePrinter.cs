@@ -39,7 +39,10 @@ internal sealed class RestorePrinter(Output output, bool isJson)
     }
 
     public void Result(
-        StoredTopic stored, string name, List<PartitionRestore> parts, Dictionary<string, string> configs)
+        StoredTopic stored,
+        string name,
+        List<PartitionRestore> parts,
+        IReadOnlyDictionary<string, string> configs)
     {
         foreach (var part in parts)
         {

@@ -5,11 +5,13 @@ using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Maintenance.Backups;
 using Testbed.Net;
 using Testbed.Node;
 using Testbed.Node.Controller;
 using Testbed.Node.Serving;
 using Testbed.Node.Shares;
+using Testbed.Operations.Cluster;
 
 namespace Testbed.Server.Monitoring;
 
@@ -73,6 +75,8 @@ internal sealed class NodeMeters
         Gauge("testbed.ready", "1 if /health/ready succeeds.", static it => it.NotReady is null ? 1 : 0);
         Gauge("testbed.connections", "Open connections.", static it => it.Status.ConnectionCount);
         Gauge("testbed.metadata.lag", "Unapplied metadata records.", static it => it.Status.MetadataLag);
+        Gauge("testbed.backup.age.seconds", "The age of the cluster's last whole backup.", static it =>
+            BackupAge.Of(LastBackup.TimeMsOf(it.Status.Image))?.AgeSeconds);
         Gauges("testbed.problem", "The number of problems of one kind.", static it =>
             NodeReading.ProblemKinds.Select(kind =>
                 Of(it.Findings.Where(one => one.Kind == kind).Sum(static one => one.Count), ("kind", kind))));

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Maintenance.Backups;
 using Testbed.Maintenance.Health;
 using Testbed.Operations;
 using Testbed.Operations.Cluster;
@@ -24,9 +25,12 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
         var partitions = health.Topics.SelectMany(static it => it.Partitions).ToList();
         var denied = health.Problems.FindAll(static it => it.IsDenied);
         var silent = await Task.WhenAll(health.Running.Select(IdIfSilent));
+        var backupMs =
+            health.Quorum is null ? null : await session.Maintain(LastBackup.ReadTimeMs, call.Cancel);
         await call.Respond(new
         {
             health.ClusterId,
+            lastBackup = BackupAge.Of(backupMs)?.Words,
             summary = health.Summary + (denied.Count == 0 ? ""
                 : ". Controllers and disks are not checked, because that needs Describe on the cluster"),
             problems = health.Problems.Except(denied),

@@ -149,7 +149,7 @@ internal static class ReplicationPromiseRows
         PromiseRow.Oracle(
             "V14",
             "A restored cluster has the records and the metadata of its backup, or a node refuses to run.",
-            "LiveRestoreDrill, ColdRestoreDrill"),
+            "LiveRestoreDrill, TopicRestoreDrill, ColdRestoreDrill"),
         PromiseRow.Oracle(
             "V15",
             "After harm to any file, each acknowledged record is kept, or its loss is reported.",

@@ -183,7 +183,7 @@ internal sealed class ShareSessionChecks
         var isEmpty = response.Responses.SelectMany(static it => it.Partitions)
             .All(static it => it is { ErrorCode: ErrorCode.None, AcquiredRecords: [] });
         var mustWait = isEmpty && request.MaxRecords > 0
-            && !Exchange.IsAbandoned && _broker.Image.Quotas.IsEmpty
+            && !Exchange.IsAbandoned && !_broker.Image.LimitsClients
             && _broker.Sessions.GetValueOrDefault(_id) == _session && _session!.WasEmptyAt < _requestNumber;
         _broker.Require(
             SharePromises.Response,

@@ -28,7 +28,11 @@ internal static class BackupDraw
             HasStoreFaults = random.Chance(1, 2),
         };
         return HealthDraw.CanAsk(plan) && !plan.Faults.Any(static it => it is RestoredBackup)
-            ? plan with { Clients = [.. plan.Clients, taker] }
+            ? plan with { Clients = [.. plan.Clients, taker], Nodes = [.. plan.Nodes.Select(WithOwnDefault)] }
             : plan;
     }
+
+    /// <summary>The value hardly differs from the default, but a restore must keep it.</summary>
+    private static NodePlan WithOwnDefault(NodePlan node) =>
+        node with { Settings = node.Settings.SetItem("log.retention.hours", "169") };
 }

@@ -5,7 +5,9 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Maintenance.Backups;
 using Testbed.Maintenance.Queries;
+using Testbed.Node.Controller;
 using Testbed.Node.Replication;
+using Testbed.Node.Settings;
 using Testbed.Sim.Clusters;
 using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
@@ -28,17 +30,24 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
     private readonly BackupStoreTrial _store = new(cluster.World);
     private readonly Dictionary<TopicPartition, PartitionFacts> _facts = [];
     private readonly List<BackupManifest> _made = [];
+    private readonly List<MetadataImage> _images = [];    // since the present jobs began
+    private readonly Prng _choice = cluster.World.Stream("chosen-backup");
     private long _commitCount;
 
     /// <summary>The reason why no backup has been made since the faults; null once one has.</summary>
     public string? Owed { get; private set; } = "it has not begun";
 
-    public SavedBackup? Last { get; private set; }
+    /// <summary>
+    /// The whole backup that a drill restores. It is often an earlier one, because only those have
+    /// transactions and moves in the middle of their work.
+    /// </summary>
+    public SavedBackup? Chosen { get; private set; }
 
     private World World => cluster.World;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
+        NoteMetadata();
         switch (happened)
         {
             case HighWatermarkMoved moved when moved.HighWatermark.Value > FactsOf(moved.Partition).End:
@@ -68,6 +77,7 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
             var isLast = !client.Expected.IsWorkTime;
             var hasFaults = plan.HasStoreFaults && !isLast;
             _store.Disturb(hasFaults);
+            _images.Clear();
             if (isLast)
             {
                 await _store.AwaitRest(client.Shard);
@@ -83,6 +93,7 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
             var problem = await first;
             Check(client, _store.FlawAtRest(_made));
             Check(client, isLast && problem is null ? _store.FlawAfterPruning() : null);
+            Check(client, FlawOfAge(isKnown: isLast && problem is null));
             Owed = problem ?? (isLast ? null : "it has not ended");
         }
     }
@@ -95,7 +106,8 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
         ClientContext client, long bytesPerSecond, bool isPaused, bool isMisled)
     {
         var store = _store.Connect(World.Node(client.Node).Shard!, isPaused, isMisled);
-        var (before, logs) = (cluster.NewestMetadata, new BackupsMatchLogs(cluster));
+        NoteMetadata();
+        var (firstImage, files, logs) = (_images.Count - 1, SettingsFiles(), new BackupsMatchLogs(cluster));
         var options = new BackupOptions
         {
             BytesPerSecond = bytesPerSecond,
@@ -109,7 +121,7 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
             var report = await job.Run();
             return report.PruningProblem is { } problem ? Explain(problem)
                 : report.Backup.Lacks is [var first, ..] ? $"it lacks {first}"
-                : null;
+                : report.NoteProblem;
         }
         catch (MaintenanceException error)
         {
@@ -119,8 +131,16 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
         void Made(BackupManifest made)
         {
             World.Trace.Mark(client.Node, made.Lacks.Any() ? "backup-incomplete" : "backup-made");
-            Last = new(made, _store.Bucket, before, cluster.NewestMetadata);
-            Check(client, FlawOf(Last, logs));
+            NoteMetadata();
+            var backup = new SavedBackup(made, _store.Bucket.Copy(), _images[firstImage..])
+            {
+                Files = files.SequenceEqual(SettingsFiles()) ? files : [],
+            };
+            Check(client, FlawOf(backup, logs));
+            if (!made.Lacks.Any() && (Chosen is null || _choice.Chance(1, 3)))
+            {
+                Chosen = backup;
+            }
             if (_made is [] && isMisled)
             {
                 _store.AddFormerCluster(made.ClusterId);
@@ -133,6 +153,29 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
             var isUnexplained = error.Cause == StopCause.StoreFailed && !_store.IsTroubled;
             Check(client, isUnexplained ? $"fails: {error.Message}" : null);
             return error.Message;
+        }
+    }
+
+    /// <summary>A late request may bring back the time of an earlier backup, which is safe.</summary>
+    private string? FlawOfAge(bool isKnown) => LastBackup.TimeMsOf(cluster.NewestMetadata) switch
+    {
+        null => isKnown ? "is not known to the cluster" : null,
+        var timeMs => _made.Exists(it => it.TimeMs == timeMs && !it.Lacks.Any())
+            ? null
+            : "that is not whole counts as the cluster's last one",
+    };
+
+    /// <summary>Returns none unless all brokers run.</summary>
+    private List<SettingValues> SettingsFiles() =>
+        cluster.Brokers.Select(id => cluster.Machine(id).Running).ToList() is var all && !all.Contains(null)
+            ? all.ConvertAll(static it => it!.Settings.Values)
+            : [];
+
+    private void NoteMetadata()
+    {
+        if (_images is [] || _images[^1] != cluster.NewestMetadata)
+        {
+            _images.Add(cluster.NewestMetadata);
         }
     }
 
@@ -149,8 +192,8 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
         }
         var copied = partitions.Where(static it => it.Problem is null).ToList();
         var omitted =
-            from topic in backup.Before.Topics
-            where backup.After.Topic(topic.Id) is not null
+            from topic in backup.Images[0].Topics
+            where backup.Images[^1].Topic(topic.Id) is not null
             from partition in topic.Partitions
             where !partitions.Any(it => it.TopicId == topic.Id && it.Name.Partition == partition.Index)
             select $"lacks {topic.Name}-{partition.Index}";

@@ -104,14 +104,14 @@ internal sealed class DrillCluster(
         return condition();
     }
 
-    /// <summary>Runs a client's program to its end. Returns null if it does not end.</summary>
-    public T? Ask<T>(Func<ClusterQueries, EngineTask<T>> program)
+    /// <summary>Runs a client's program. Kills it and returns null if it does not end in time.</summary>
+    public T? Ask<T>(Func<ClusterQueries, EngineTask<T>> program, long limitMs = LimitMs)
         where T : class
     {
         T? result = null;
         var id = new NodeId(++_lastClient);
         World.AddNode(id, shard => _ = Run(shard));
-        Until(() => result is not null);
+        Until(() => result is not null, limitMs);
         World.Crash(id, CrashKind.Process);
         return result;
 

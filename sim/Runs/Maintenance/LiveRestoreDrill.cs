@@ -34,6 +34,7 @@ internal sealed class LiveRestoreDrill : IOracle
     private readonly RestoredCluster _restored;
     private readonly DrillCluster _drill;
     private readonly Dictionary<(int Node, TopicPartition Partition), LogOpened> _opened = [];
+    private readonly HashSet<TopicPartition> _compacted = [];
 
     public LiveRestoreDrill(World world, SavedBackup backup)
     {
@@ -55,7 +56,9 @@ internal sealed class LiveRestoreDrill : IOracle
     {
         var flaws = _drill.Nodes.Select(node => Restore(node) ?? FlawOfFiles(node)).OfType<string>();
         var flaw = flaws.FirstOrDefault()
-            ?? Start() ?? FlawOfLogs() ?? FlawOfMetadata(_drill.Running(1)!.Metadata.Image) ?? FlawOfTimers();
+            ?? Start() ?? FlawOfLogs() ?? FlawOfMetadata(_drill.Running(1)!.Metadata.Image)
+            ?? FlawOfSettings(_drill.Running(1)!) ?? FlawOfTimers()
+            ?? new TopicRestoreDrill(_drill, _backup.Manifest, _compacted, _random).Run();
         return _drill.World.Violation?.Promise.Words ?? flaw;
     }
 
@@ -64,6 +67,10 @@ internal sealed class LiveRestoreDrill : IOracle
         if (happened is LogOpened opened)
         {
             _opened.TryAdd((node.Value, opened.Partition), opened);
+        }
+        if (happened is CleanedSegmentWritten cleaned)
+        {
+            _compacted.Add(cleaned.Partition);
         }
     }
 
@@ -201,17 +208,43 @@ internal sealed class LiveRestoreDrill : IOracle
             .Select(static mark => $"loses state because the backup is old: {mark}").FirstOrDefault();
     }
 
-    /// <summary>A fact that has changed during the backup may be in either state.</summary>
+    /// <summary>Judges the settings that a topic has had from the files of all its former brokers.</summary>
+    private string? FlawOfSettings(Testbed.Node.Node node)
+    {
+        var (image, former) = (node.Metadata.Image, _backup.Images);
+        var dynamic = former.SelectMany(static it => it.AllConfigs)
+            .Where(static it => it.Key.Type == ConfigResourceType.Broker)
+            .SelectMany(static it => it.Value.Keys).ToList();
+        var flaws =
+            from setting in TopicSettingTable.Table.All
+            let names = setting.Synonyms.Select(static it => it.BrokerSetting).ToList()
+            where !setting.IsIgnored && !names.Intersect(dynamic).Any()
+                && _backup.Files.Exists(file => names.Exists(file.IsGiven))
+            let values = _backup.Files.Select(it => ValueOf(setting.Name, "", new(), it)).Distinct().ToList()
+            where values.Count == 1
+            from topic in image.Topics
+            where former.All(it => it.Topic(topic.Id) is not null
+                && !it.Configs(ConfigResource.OfTopic(topic.Name)).ContainsKey(setting.Name))
+            let value = ValueOf(setting.Name, topic.Name, image, node.Settings.Values)
+            where value != values[0]
+            select $"changes {setting.Name} of {topic.Name} from {values[0]} to {value}";
+        return flaws.FirstOrDefault();
+
+        static string ValueOf(string name, string topic, MetadataImage image, SettingValues file) =>
+            new TopicSettings(image.Configs(ConfigResource.OfTopic(topic)), file).Value(name);
+    }
+
+    /// <summary>A fact that has changed during the backup may be in any of its states.</summary>
     private string? FlawOfMetadata(MetadataImage image)
     {
         var count = _drill.Nodes.Count;
-        var (before, after) = (FactsOf(_backup.Before, count), FactsOf(_backup.After, count));
+        var lasting = _backup.Images.Select(it => FactsOf(it, count)[true]).Aggregate(Enumerable.Intersect);
         var founded = new MetadataImage();
         _restored.Records().ForEach(it => MetadataReplay.Apply(founded, it));
         var facts = FactsOf(founded, count);
-        return image.NextProducerId < _backup.Before.NextProducerId
+        return image.NextProducerId < _backup.Images[0].NextProducerId
             ? "gives out producer ids again"
-            : before[true].Intersect(after[true]).Except(facts[true]).Select(static it => $"lacks {it}")
+            : lasting.Except(facts[true]).Select(static it => $"lacks {it}")
                 .Concat(facts[false].Select(static it => $"keeps {it}")).FirstOrDefault();
     }
 }

@@ -145,7 +145,7 @@ internal sealed class MaintenanceStage
     /// <summary>Rehearses the restore of the kinds of backups that the run has made.</summary>
     public void RunDrills()
     {
-        if (_backups is { Owed: null, Last: { } backup })
+        if (_backups is { Owed: null, Chosen: { } backup })
         {
             Judge("backup-restored", new LiveRestoreDrill(World, backup).Run());
         }

@@ -3,6 +3,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Maintenance.Backups;
 using Testbed.Node.Controller;
+using Testbed.Node.Settings;
 using Testbed.Sim.Oracles;
 
 namespace Testbed.Sim.Runs;
@@ -10,12 +11,13 @@ namespace Testbed.Sim.Runs;
 /// <summary>A backup of a running cluster, with an independent reading of its objects.</summary>
 /// <param name="Manifest">The backup.</param>
 /// <param name="Bucket">The objects of its store.</param>
-/// <param name="Before">The cluster's metadata when the backup began.</param>
-/// <param name="After">The cluster's metadata when it ended.</param>
-internal sealed record SavedBackup(
-    BackupManifest Manifest, SimBucket Bucket, MetadataImage Before, MetadataImage After)
+/// <param name="Images">Each state of the cluster's metadata from the start of its job to its end.</param>
+internal sealed record SavedBackup(BackupManifest Manifest, SimBucket Bucket, List<MetadataImage> Images)
 {
     private readonly BufferPool _buffers = new(0, poison: false);
+
+    /// <summary>The settings files of the brokers; none unless all ran throughout the job.</summary>
+    public List<SettingValues> Files { get; init; } = [];
 
     public List<DiskBatch> BatchesOf(SavedPartition saved) =>
         [.. saved.Pieces.SelectMany(it => Read(BytesOf(it.Range)))];

@@ -54,6 +54,20 @@ public sealed class MonitoringTests
     }
 
     [Fact]
+    public async Task The_metrics_and_the_console_show_the_age_of_a_backup_once_there_is_one()
+    {
+        await using var broker = await BrokerProcess.Start();
+        using var http = new NodeHttp(broker.HttpUrl);
+        using var folder = new TemporaryFolder();
+        Assert.DoesNotContain("\ntestbed_backup_age_seconds ", await http.Get("/metrics"));
+
+        var id = (await Run(broker, "backup", "create", "--to", folder.Path)).Text.Split(' ', ':')[2];
+
+        Assert.Matches(@"\ntestbed_backup_age_seconds \d{1,3}\n", await http.Get("/metrics"));
+        Assert.Contains($"\"lastBackup\":\"{id}, ", await http.Get("/api/cluster"));
+    }
+
+    [Fact]
     public async Task A_missing_dead_letter_topic_shows_in_the_log_the_metrics_and_the_health()
     {
         await using var broker = await BrokerProcess.Start(

@@ -37,6 +37,11 @@ public sealed class ProcedureTests
             ["two backups", "another moment is refused", "all is kept", "each input once", "damage is found"],
             await OperationScript.Run("backup.sh"));
 
+    [FactWith(Need.Long | Need.Kcat)]
+    public async Task A_compacted_topic_with_transactions_is_restored_under_a_new_name() => Assert.Equal(
+        ["the same records at the same offsets", "the same groups and settings"],
+        await OperationScript.Run("topic-restore.sh"));
+
     [LongFact]
     public async Task A_later_backup_keeps_no_record_that_the_cluster_no_longer_has() => Assert.Equal(
         [

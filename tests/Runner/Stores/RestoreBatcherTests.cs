@@ -5,7 +5,7 @@ using FsCheck;
 using Testbed.Compression;
 using Testbed.Foundation;
 using Testbed.Log;
-using Testbed.Runner.Commands.Restore;
+using Testbed.Maintenance.Restores;
 using Testbed.Tests.Shared;
 using Testbed.Wire.Records;
 using Xunit;
@@ -42,7 +42,7 @@ public sealed class RestoreBatcherTests
     private List<RestorePiece> Pieces(RemoteSlice slice, long start, long from, long end)
     {
         var batcher = new RestoreBatcher(_buffers, start);
-        return [.. batcher.Add(slice, ref from), .. batcher.Finish(end)];
+        return [.. batcher.Add(slice.Records.Span, slice.Aborted, ref from), .. batcher.Finish(end)];
     }
 
     /// <summary>Also checks that a leader accepts the batch.</summary>
@@ -56,10 +56,12 @@ public sealed class RestoreBatcherTests
         var scratch = new ByteBuffer(_buffers);
         byte[] sent = [.. piece.Batch];
         RecordBatchPatch.SetBaseOffset(sent, 0);
-        Assert.True(BatchValidator.Validate(sent, new ProduceRules(), 13, 0, scratch).IsOk);
+        var rules = new ProduceRules { SkippedOffsets = piece.SkippedCount };
+        Assert.True(BatchValidator.Validate(sent, rules, 13, 0, scratch).IsOk);
+        Assert.Equal(piece.SkippedCount == 0, BatchValidator.Validate(sent, new(), 13, 0, scratch).IsOk);
         var batch = new RecordBatch(piece.Batch);
         Assert.False(batch.HasProducerId);
-        Assert.Equal(piece.End - piece.Start, batch.RecordsCount);
+        Assert.Equal(piece.End - piece.Start, batch.LastOffsetDelta + 1);
         RecordBody.Open(batch, scratch, int.MaxValue / 2, out var body);
         var records = new RecordReader(body, batch.RecordsCount);
         while (records.TryRead(out var it))

@@ -165,6 +165,20 @@ public sealed class RestoreTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Records_of_another_producer_beyond_the_stored_ones_end_the_restore()
+    {
+        var whole = await Damage();
+        await Run(_target, Restore);
+        await File.WriteAllBytesAsync(Segments[1], whole);
+        var foreign =
+            Enumerable.Repeat("""{"partition":0,"value":"foreign"}""", SegmentCount * SegmentRecords);
+        await Succeed(_target, "produce --topic t --json", string.Join('\n', foreign));
+        await Succeed(_target, "produce --topic t --json", foreign.First());
+
+        Assert.Contains("of t-0 differs from the store", (await Run(_target, Restore)).Error);
+    }
+
+    [Fact]
     public async Task Topics_of_two_clusters_are_told_apart_by_their_folders()
     {
         var cluster = Directory.GetDirectories(_folder.PathOf("tiers")).Single();

@@ -31,6 +31,9 @@ internal sealed class BackupRounds(
     private long _lastTimeMs = basis.LastTimeMs;
     private MaintenanceException? _failure;
 
+    /// <summary>The cut of the backup, once it is made.</summary>
+    public ClusterCut? LastCut { get; private set; }
+
     private IShard Shard => queries.Shard;
 
     /// <summary>Returns a manifest whose objects are all in the store.</summary>
@@ -112,12 +115,8 @@ internal sealed class BackupRounds(
         }
         var metadata = _packs.AddAlone(cut.Metadata, manifest.Metadata.Crc);
         await _packs.Flush();
-        var image = options.Choice.Excluded.Count > 0 ? RestoredCluster.ImageOf(cut.Metadata) : null;
-        return manifest with
-        {
-            Metadata = metadata,
-            UnknownExcluded = [.. options.Choice.Excluded.Where(it => image!.Topic(it) is null)],
-        };
+        LastCut = cut;
+        return manifest with { Metadata = metadata };
     }
 
     /// <summary>Returns true if compaction has paused all the time.</summary>

@@ -13,12 +13,14 @@ namespace Testbed.Maintenance.Backups;
 /// <param name="Directories">The ids of the brokers' log directories.</param>
 /// <param name="Processes">The incarnation ids of the brokers that have answered.</param>
 /// <param name="Settings">The settings that the chosen topics have from a broker.</param>
+/// <param name="UnknownExcluded">The excluded topics that the cluster does not have.</param>
 internal sealed record ClusterCut(
     byte[] Metadata,
     List<CutPartition> Partitions,
     List<Uuid> Directories,
     List<Uuid> Processes,
-    List<InheritedSetting> Settings);
+    List<InheritedSetting> Settings,
+    List<string> UnknownExcluded);
 
 /// <summary>A partition at a cut.</summary>
 /// <param name="TopicId">Its topic.</param>

@@ -60,7 +60,8 @@ internal sealed class CutAttempt(ClusterQueries queries, TopicChoice choice)
             [.. partitions],
             [.. directories.Where(static it => !DirectoryIds.IsReserved(it))],
             [.. image.Brokers.Where(it => _brokers.Contains(it.Id)).Select(static it => it.IncarnationId)],
-            await SettingsOf(topics.Select(static it => it.Name)));
+            await SettingsOf(topics.Select(static it => it.Name)),
+            [.. choice.Excluded.Where(it => image.Topic(it) is null)]);
     }
 
     /// <summary>Keeps compaction paused in the background, until the condition ends.</summary>

@@ -8,6 +8,7 @@ using Testbed.Maintenance.Queries;
 using Testbed.Maintenance.Stops;
 using Testbed.Node.Controller;
 using Testbed.Node.Quorum;
+using Testbed.Node.Settings;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -57,6 +58,13 @@ internal sealed class RestoredCluster
     public IEnumerable<InheritedSetting> Settings => Manifest.Settings.Where(it =>
         _topics.Contains(it.Topic) && _image.Configs(ConfigResource.OfTopic(it.Topic)).Find(it.Name) is null);
 
+    /// <summary>Returns the changes that a broker's file makes to the settings of each topic.</summary>
+    public IEnumerable<(string Name, string Former, string Present)> ChangesBy(SettingValues file)
+    {
+        var settings = new SavedSettings(Manifest, _image);
+        return _topics.SelectMany(topic => settings.ChangedBy(file, topic));
+    }
+
     public static MetadataImage ImageOf(byte[] metadata)
     {
         var snapshot = MetadataSnapshot.TryRead(default, metadata) ?? throw new MaintenanceException(
@@ -95,7 +103,8 @@ internal sealed class RestoredCluster
         PartitionRecord it => _topics.Contains(_image.Topic(it.TopicId)!.Name),
         FeatureLevelRecord it => it.Name != Features.TieredStorage,
         ClientQuotaRecord it => !it.Entity.Exists(static one =>
-            ClaimEntry.Of(one.EntityName ?? "", 0) is not null
+            one.EntityName == QuotaEntity.LastBackup.ClientId
+            || ClaimEntry.Of(one.EntityName ?? "", 0) is not null
             || ReplacedRates.Of(one.EntityName ?? "") is not null),
         ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Broker } it => it.ResourceName == "",
         ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Topic } it =>

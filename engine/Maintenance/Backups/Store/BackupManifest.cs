@@ -25,12 +25,8 @@ internal sealed record BackupManifest(
     /// <summary>The settings of topics that came from a broker, and so are not in the metadata.</summary>
     public IReadOnlyList<InheritedSetting> Settings { get; init; } = [];
 
-    /// <summary>The excluded topics that the cluster did not have. This is not stored.</summary>
-    public IReadOnlyList<string> UnknownExcluded { get; init; } = [];
-
     /// <summary>The backup's name, such as 20270106T063000.123Z.</summary>
-    public string Id => DateTimeOffset.FromUnixTimeMilliseconds(TimeMs)
-        .ToString("yyyyMMdd'T'HHmmss.fff'Z'", CultureInfo.InvariantCulture);
+    public string Id => IdOf(TimeMs);
 
     public IEnumerable<StoredRange> Ranges =>
         Partitions.SelectMany(static it => it.Pieces).Select(static it => it.Range).Prepend(Metadata);
@@ -40,6 +36,9 @@ internal sealed record BackupManifest(
         Partitions.Where(static it => it.Problem is not null).Select(static it => ($"{it.Name}", it.Problem!))
             .Concat(Choice.Named.Except(Partitions.Select(static it => it.Name.Topic), StringComparer.Ordinal)
                 .Select(static it => (it, "the cluster has no such topic")));
+
+    public static string IdOf(long timeMs) => DateTimeOffset.FromUnixTimeMilliseconds(timeMs)
+        .ToString("yyyyMMdd'T'HHmmss.fff'Z'", CultureInfo.InvariantCulture);
 }
 
 /// <summary>A topic's setting, with its name and value for a topic.</summary>

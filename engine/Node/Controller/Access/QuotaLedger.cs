@@ -32,7 +32,7 @@ internal sealed class QuotaLedger(string key, long burstMs, long unit = 1)
     /// <summary>Returns the sender's account; null if no quota applies.</summary>
     public TokenBucket? AccountOf(MetadataImage image, in RequestAccess access, Instant now)
     {
-        if (image.Quotas.IsEmpty || access.Who is not { User: var user })
+        if (!image.LimitsClients || access.Who is not { User: var user })
         {
             return null;
         }

@@ -72,6 +72,9 @@ public sealed class MetadataImage
         internal set;
     } = ImmutableSortedDictionary<QuotaEntity, ImmutableSortedDictionary<string, double>>.Empty;
 
+    /// <summary>False if no quota can apply to a client, which spares each request the accounting.</summary>
+    internal bool LimitsClients => Quotas.Count > (Quotas.ContainsKey(QuotaEntity.LastBackup) ? 1 : 0);
+
     /// <summary>The ACLs, SCRAM credentials and delegation tokens.</summary>
     public SecurityImage Security { get; internal set; } = new();
 

@@ -14,6 +14,9 @@ public readonly record struct QuotaEntity(string? User, string? ClientId, string
     /// </summary>
     public const string Default = "";
 
+    /// <summary>No client has this id. Its quota is the time of the cluster's last whole backup.</summary>
+    internal static QuotaEntity LastBackup => new(null, "testbed-last-backup", null);
+
     public int CompareTo(QuotaEntity other)
     {
         var byUser = string.CompareOrdinal(User, other.User);

@@ -36,7 +36,7 @@ internal sealed class RequestQuotas
     public long BurstMs { get; }
 
     /// <summary>Whether any quota is set. If not, requests need not pass through this class.</summary>
-    public bool AreSet => !_node.Image.Quotas.IsEmpty;
+    public bool AreSet => _node.Image.LimitsClients;
 
     /// <summary>
     /// Called before the handler. Returns the account to which the handler's time is charged.

@@ -6,10 +6,10 @@ import { measure, named, Table } from './table.js';
 
 export const Brokers = ({ node }) => html`
   <${Title}>Brokers<//>
-  <${Loaded} from=${useData('cluster')}>${({ summary, problems, brokers, clusterId }) => html`
+  <${Loaded} from=${useData('cluster')}>${({ summary, problems, brokers, clusterId, lastBackup }) => html`
     <p><${Verdict} problem=${problems.length > 0 && 'Not healthy'} otherwise="Healthy" />: ${summary}.</p>
     ${problems.map(problem => html`<${Problem} ...${problem} />`)}
-    <${Facts} of=${{ 'Cluster id': clusterId, [`Version of node ${node?.id}`]: node?.version }} />
+    <${Facts} of=${{ 'Cluster id': clusterId, [`Version of node ${node?.id}`]: node?.version, 'Last whole backup': lastBackup }} />
     <${Table} label="Brokers" rows=${brokers} empty="No broker is known." columns=${[
       ['Broker', it => html`<a href=${href('broker', { id: it.id })}>Broker\u00a0${it.id}</a>`],
       ['State', it => html`<${Verdict} problem=${it.isFenced ? 'down' : it.isSilent && 'not responding'} otherwise="up" />`],

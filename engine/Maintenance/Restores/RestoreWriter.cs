@@ -3,20 +3,19 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Maintenance.Queries;
 using Testbed.Node.Replication;
-using Testbed.Operations;
-using Testbed.Operations.Sessions;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 using Testbed.Wire.Records;
 
-namespace Testbed.Runner.Commands.Restore;
+namespace Testbed.Maintenance.Restores;
 
 /// <summary>
 /// Appends the pieces of a restore to one partition. The leader takes a piece only at its own offset, so a
 /// repeated request cannot double it. If that offset is taken, the stored batch must be the same piece.
 /// </summary>
-internal sealed class RestoreWriter(ClusterClient cluster, TopicPartition partition)
+internal sealed class RestoreWriter(ClusterQueries queries, TopicPartition partition)
 {
     private const int RequestMs = 20_000;
     private const long PatienceMs = 120_000;
@@ -24,13 +23,18 @@ internal sealed class RestoreWriter(ClusterClient cluster, TopicPartition partit
     private const int RequestsAtOnce = 32;
     private const short VersionMin = 13;    // of Produce and Fetch, with topic ids
 
-    private readonly Admin _admin = new(cluster);
+    private ClusterClient Cluster => queries.Client;
 
     /// <summary>Returns the offset from which the pieces must be built.</summary>
     /// <param name="storedStart">The log start offset in the store.</param>
-    public async EngineTask<long> FindStart(long storedStart)
+    /// <param name="storedEnd">The log end offset in the store.</param>
+    public async EngineTask<long> FindStart(long storedStart, long storedEnd)
     {
         var (first, end) = (await FindOffset(OffsetFinder.Earliest), await FindOffset(OffsetFinder.Latest));
+        if (end > storedEnd)
+        {
+            throw Mismatch(storedEnd);
+        }
         if (first == end)
         {
             return end;
@@ -50,7 +54,7 @@ internal sealed class RestoreWriter(ClusterClient cluster, TopicPartition partit
     {
         foreach (var some in pieces.Chunk(RequestsAtOnce))
         {
-            var leader = cluster.KnownLeader(partition);
+            var leader = Cluster.KnownLeader(partition);
             var sent = leader.IsFound ? some.Select(piece => Send(leader.Leader, piece)).ToList() : [];
             var errors = new List<ErrorCode>();
             foreach (var one in sent)
@@ -64,8 +68,14 @@ internal sealed class RestoreWriter(ClusterClient cluster, TopicPartition partit
         }
     }
 
-    public async EngineTask DeleteBelow(long offset) =>
-        await Repeat(async _ => (await _admin.DeleteRecords(partition, offset, RequestMs)).Error);
+    /// <summary>Gives the partition its log start offset, after all pieces.</summary>
+    public async EngineTask DeleteBelow(long offset)
+    {
+        if (offset > 0)
+        {
+            await Repeat(async _ => (await queries.Admin.DeleteRecords(partition, offset, RequestMs)).Error);
+        }
+    }
 
     /// <summary>Repeats a piece whose request has failed, until the log is known to have it.</summary>
     private EngineTask Settle(RestorePiece piece) => Repeat(async leader =>
@@ -86,9 +96,9 @@ internal sealed class RestoreWriter(ClusterClient cluster, TopicPartition partit
             (error, message) = await Send(leader, piece);
         }
         return error is ErrorCode.InvalidRecord or ErrorCode.UnsupportedVersion
-            ? throw new CommandException(
+            ? throw Failure(
                 $"broker {leader.Node} refuses offset {piece.Start} of {partition}: "
-                + $"{ClientErrors.Words(error, message)}. Kafka and earlier releases cannot take a restore.")
+                + $"{queries.WordsOf(error, message)}. Kafka and earlier releases cannot take a restore.")
             : error;
     });
 
@@ -101,7 +111,9 @@ internal sealed class RestoreWriter(ClusterClient cluster, TopicPartition partit
             var (one, other) => one == other,
         };
 
-    private CommandException Mismatch(long offset) => new(
+    private static MaintenanceException Failure(string words) => new(StopCause.Refused, words);
+
+    private MaintenanceException Mismatch(long offset) => Failure(
         $"offset {offset} of {partition} differs from the store: a producer has written to the topic, or the "
         + "store has changed. Stop the producers, delete the topic, and restore it again.");
 
@@ -110,8 +122,8 @@ internal sealed class RestoreWriter(ClusterClient cluster, TopicPartition partit
     {
         var part = piece.Batch is { } batch
             ? ConditionalAppend.Of(batch, piece.Start)
-            : ConditionalAppend.Skipping((int)(piece.End - piece.Start), piece.Start);
-        part.Index = partition.Partition;
+            : ConditionalAppend.Skipping(piece.SkippedCount, piece.Start);
+        (part.Index, part.SkippedOffsets) = (partition.Partition, piece.SkippedCount);
         var request = new ProduceRequest
         {
             Acks = -1,
@@ -119,7 +131,7 @@ internal sealed class RestoreWriter(ClusterClient cluster, TopicPartition partit
             TopicData = [new() { TopicId = leader.TopicId, PartitionData = [part] }],
         };
         var terms = new RequestOptions(2 * RequestMs, VersionMin);
-        var outcome = await cluster.Send<ProduceResponse>(leader.Node, request, terms);
+        var outcome = await Cluster.Send<ProduceResponse>(leader.Node, request, terms);
         return outcome.Response is { Responses: [{ PartitionResponses: [var it] }] }
             ? (it.ErrorCode, it.ErrorMessage)
             : (outcome.HasFailed ? outcome.Error : ErrorCode.UnknownServerError, null);
@@ -142,7 +154,7 @@ internal sealed class RestoreWriter(ClusterClient cluster, TopicPartition partit
             MaxWaitMs = FetchWaitMs,
             Topics = [new() { TopicId = leader.TopicId, Partitions = [wanted] }],
         };
-        var outcome = await cluster.Send<FetchResponse>(leader.Node, request, new(RequestMs, VersionMin));
+        var outcome = await Cluster.Send<FetchResponse>(leader.Node, request, new(RequestMs, VersionMin));
         if (outcome.Response is not { Responses: [{ Partitions: [var it] }] })
         {
             return (outcome.Response?.ErrorCode ?? outcome.Error, null);
@@ -156,32 +168,39 @@ internal sealed class RestoreWriter(ClusterClient cluster, TopicPartition partit
             : (it.ErrorCode == ErrorCode.None ? ErrorCode.OffsetNotAvailable : it.ErrorCode, null);
     }
 
-    private async EngineTask<long> FindOffset(long timestamp) =>
-        await _admin.ListOffset(partition, timestamp, IsolationLevel.ReadUncommitted, PatienceMs) is var found
-            && found.Error == ErrorCode.None
-            ? found.Offset.Value
-            : throw ClientErrors.OfTopic(partition.Topic, found.Error);
+    private async EngineTask<long> FindOffset(long timestamp)
+    {
+        var offset = 0L;
+        await Repeat(async _ =>
+        {
+            var found = await queries.Admin.ListOffset(
+                partition, timestamp, IsolationLevel.ReadUncommitted, RequestMs);
+            offset = found.Offset.Value;
+            return found.Error;
+        });
+        return offset;
+    }
 
     /// <summary>Repeats a step at the current leader, until it succeeds or fails for good.</summary>
     private async EngineTask Repeat(Func<PartitionLeader, EngineTask<ErrorCode>> step)
     {
-        var (deadline, backoff) = (cluster.Shard.Now.PlusMs(PatienceMs), cluster.NewBackoff("restore"));
+        var (deadline, backoff) = (Cluster.Shard.Now.PlusMs(PatienceMs), Cluster.NewBackoff("restore"));
         while (true)
         {
-            var found = await cluster.FindLeader(partition, deadline);
+            var found = await Cluster.FindLeader(partition, deadline);
             var error = found.IsFound ? await step(found.Leader) : found.Error;
             if (error == ErrorCode.None)
             {
                 return;
             }
-            if (!await cluster.PauseToRetry(error, backoff, deadline))
+            if (!await Cluster.PauseToRetry(error, backoff, deadline))
             {
                 var needs = error == ErrorCode.TopicAuthorizationFailed
                     ? ". A restore needs Read, Write, Delete, Alter and AlterConfigs on the topic"
                     : "";
-                throw new CommandException($"{partition}: {ClientErrors.Words(error)}{needs}");
+                throw Failure($"{partition}: {queries.WordsOf(error, null)}{needs}");
             }
-            cluster.MarkStale(partition.Topic);
+            Cluster.MarkStale(partition.Topic);
         }
     }
 }

@@ -1,13 +1,14 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Compression;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Maintenance.Queries;
 using Testbed.Node.Replication;
-using Testbed.Operations;
 using Testbed.Wire.Records;
 
-namespace Testbed.Runner.Commands.Restore;
+namespace Testbed.Maintenance.Restores;
 
 /// <summary>
 /// Turns stored batches into pieces that a new leader accepts at the same offsets. It leaves out aborted
@@ -26,18 +27,19 @@ internal sealed class RestoreBatcher(IBuffers buffers, long start)
     private readonly RecordBatchBuilder _builder = new(buffers);
     private readonly ByteBuffer _scratch = new(buffers);
     private List<RestorePiece> _pieces = [];
-    private long _end = start;              // of the finished pieces
+    private long _end = start;                 // of the finished pieces
+    private long _mergedEnd;                   // of the builder's records
     private CompressionCodec? _mergedCodec;    // null unless the builder has records
 
-    private long Next => _end + (_mergedCodec is null ? 0 : _builder.RecordsCount);
-
     /// <summary>Returns the pieces for the records at or above <paramref name="from"/>.</summary>
-    /// <param name="slice">Whole batches.</param>
+    /// <param name="stored">Whole batches.</param>
+    /// <param name="leftOut">The transactions whose records the topic must not get.</param>
     /// <param name="from">The first wanted offset. It becomes the end of the last batch.</param>
-    public List<RestorePiece> Add(RemoteSlice slice, ref long from)
+    public List<RestorePiece> Add(
+        ReadOnlySpan<byte> stored, IEnumerable<AbortedTransaction> leftOut, ref long from)
     {
-        var aborted = slice.Aborted.ToLookup(static it => it.ProducerId.Value);
-        var batches = new RecordBatchReader(slice.Records.Span);
+        var aborted = leftOut.ToLookup(static it => it.ProducerId.Value);
+        var batches = new RecordBatchReader(stored);
         while (batches.TryRead(out var batch))
         {
             var offset = new Offset(batch.BaseOffset);
@@ -85,21 +87,23 @@ internal sealed class RestoreBatcher(IBuffers buffers, long start)
         }
         if (status != DecompressStatus.Ok || records.Fault != RecordFault.None)
         {
-            throw new CommandException($"the stored batch at offset {batch.BaseOffset} cannot be decoded");
+            throw new MaintenanceException(
+                StopCause.StoreFailed, $"the stored batch at offset {batch.BaseOffset} cannot be decoded");
         }
     }
 
     private void Merge(in RecordBatch batch, in RecordView record)
     {
-        var codec = (CompressionCodec)batch.Attributes.CodecId;
-        if (_mergedCodec != codec || batch.OffsetOf(record) != Next || _builder.SizeInBytes >= MergedMaxBytes)
+        var (codec, offset) = ((CompressionCodec)batch.Attributes.CodecId, batch.OffsetOf(record));
+        if (_mergedCodec != codec || offset - _end >= ConditionalAppend.SkippedOffsetsMax
+            || _builder.SizeInBytes >= MergedMaxBytes)
         {
-            SkipTo(batch.OffsetOf(record));
+            SkipTo(offset);
             _builder.Begin(new RecordBatchOptions { Codec = codec });
             _mergedCodec = codec;
         }
-        Invariant.Assert(batch.OffsetOf(record) == Next);
-        _builder.AppendAt(_builder.RecordsCount, batch.TimestampOf(record), record);
+        _builder.AppendAt((int)(offset - _end), batch.TimestampOf(record), record);
+        _mergedEnd = offset + 1;
     }
 
     private void SkipTo(long offset)
@@ -116,7 +120,7 @@ internal sealed class RestoreBatcher(IBuffers buffers, long start)
         if (_mergedCodec is not null)
         {
             var built = _builder.Build();
-            AddPiece(_builder.RecordsCount, built.Memory.ToArray());
+            AddPiece(_mergedEnd - _end, built.Memory.ToArray());
             built.Release();
             _mergedCodec = null;
         }
@@ -137,4 +141,8 @@ internal sealed class RestoreBatcher(IBuffers buffers, long start)
 }
 
 /// <summary>The offsets [Start, End) of a restored partition. Without a batch, they stay empty.</summary>
-internal sealed record RestorePiece(long Start, long End, byte[]? Batch);
+internal sealed record RestorePiece(long Start, long End, byte[]? Batch)
+{
+    /// <summary>The number of offsets without a record.</summary>
+    public int SkippedCount => (int)(End - Start) - (Batch is null ? 0 : new RecordBatch(Batch).RecordsCount);
+}
