@@ -103,6 +103,16 @@ internal sealed class BackupStoreTrial
         }
     }
 
+    /// <summary>Harms an object that has records of this backup, if there is one.</summary>
+    public void HarmRecordsOf(BackupManifest backup)
+    {
+        var keys = backup.Partitions.SelectMany(static it => it.Pieces, static (_, it) => it.Range.Key);
+        if (_random.Shuffled(keys.Distinct()) is [var key, ..] && _harmed.Add(key))
+        {
+            Harm(key);
+        }
+    }
+
     /// <summary>Judges the store after the jobs of one turn have ended.</summary>
     /// <param name="made">The backups that all jobs so far have reported, the oldest first.</param>
     public string? FlawAtRest(List<BackupManifest> made)

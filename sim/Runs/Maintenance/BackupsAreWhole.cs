@@ -70,7 +70,7 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
 
     public async EngineTask Run(ClientContext client, BackupTakerPlan plan)
     {
-        var random = client.Shard.Random("backups");
+        var (random, owesDamage) = (client.Shard.Random("backups"), plan.HasStoreFaults);
         while (Owed is not null)
         {
             await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
@@ -95,6 +95,13 @@ internal sealed class BackupsAreWhole(Cluster cluster) : IOracle
             Check(client, isLast && problem is null ? _store.FlawAfterPruning() : null);
             Check(client, FlawOfAge(isKnown: isLast && problem is null));
             Owed = problem ?? (isLast ? null : "it has not ended");
+
+            // A cluster at rest makes the next job share all objects, so it must notice the damage itself.
+            if (Owed is null && owesDamage)
+            {
+                _store.HarmRecordsOf(_made[^1]);
+                (owesDamage, Owed) = (false, "it has not followed the damage");
+            }
         }
     }
 
