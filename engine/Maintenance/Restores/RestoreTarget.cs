@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -14,13 +15,7 @@ namespace Testbed.Maintenance.Restores;
 /// Creates the topic of a restore and manages its configs. Until the restore ends, the topic has configs
 /// with which it takes every record unchanged. These also show that a restore may resume.
 /// </summary>
-/// <param name="queries">The cluster.</param>
-/// <param name="name">The new topic.</param>
-/// <param name="source">
-/// Tells the sources apart, so that no restore resumes that of another. The topic has it in a limit that is
-/// too high to matter.
-/// </param>
-internal sealed class RestoreTarget(ClusterQueries queries, string name, uint source = 0)
+internal sealed class RestoreTarget(ClusterQueries queries, string name)
 {
     private const long TimeoutMs = ClusterQueries.ChangeTimeoutMs;
     private const string SourceLimit = "message.timestamp.after.max.ms";
@@ -28,6 +23,12 @@ internal sealed class RestoreTarget(ClusterQueries queries, string name, uint so
     /// <summary>The configs with which a topic deletes no record.</summary>
     public static Settings Keeping => NoSettings
         .Add("retention.ms", "-1").Add("retention.bytes", "-1").Add("cleanup.policy", "delete");
+
+    /// <summary>
+    /// Tells the sources apart, so that no restore resumes that of another. The topic has it in a limit that
+    /// is too high to matter.
+    /// </summary>
+    public uint Source { get; set; }
 
     /// <summary>The configs that the topic gets at the end.</summary>
     public Settings Configs { get; private set; } = NoSettings;
@@ -38,40 +39,43 @@ internal sealed class RestoreTarget(ClusterQueries queries, string name, uint so
     private static Settings NoSettings =>
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
-    private static Settings Unchanging => Keeping
+    private static Settings Unchanging { get; } = Keeping
         .Add("compression.type", "producer")
         .Add("max.message.bytes", $"{int.MaxValue - 1}")
         .Add("message.timestamp.type", "CreateTime")
         .Add("message.timestamp.before.max.ms", $"{long.MaxValue}");
 
-    private Settings Restoring => Unchanging.Add(SourceLimit, $"{long.MaxValue - source}");
+    private Settings Restoring => Unchanging.Add(SourceLimit, $"{long.MaxValue - Source}");
 
     public static bool IsOfTiers(string config) => config.Split('.')[0] is "remote" or "local";
 
-    /// <summary>Returns false if the topic does not exist, and throws if it is not this restore's.</summary>
-    public async EngineTask<bool> IsUnfinished(int partitionCount)
+    /// <summary>Whether a topic with these configs is the target of an unfinished restore.</summary>
+    public static bool IsUnfinished(Func<string, string?> valueOf) =>
+        Unchanging.All(it => valueOf(it.Key) == it.Value);
+
+    public static bool IsUnfinished(IReadOnlyList<DescribedConfig> entries) =>
+        IsUnfinished(key => entries.FirstOrDefault(it => it.Name == key)?.Value);
+
+    /// <summary>
+    /// Returns the <see cref="Source"/> and the number of partitions of an unfinished restore, or null if the
+    /// topic does not exist. Throws for an ordinary topic.
+    /// </summary>
+    public async EngineTask<(long Source, int PartitionCount)?> FindUnfinished()
     {
         var topic = queries.Require(await queries.Admin.DescribeTopics([name], TimeoutMs))[0];
         if (topic.Error == ErrorCode.UnknownTopicOrPartition)
         {
-            return false;
+            return null;
         }
         Require(topic.Error, null);
         var entries = await Describe();
-        if (topic.Partitions.Count >= partitionCount && Restoring.All(Has))
-        {
-            return true;
-        }
-        throw new MaintenanceException(
-            StopCause.TopicExists,
-            Unchanging.All(Has)
-                ? $"topic '{name}' is an unfinished restore from another source. Continue it with the same "
-                    + "backup, or delete it."
-                : $"topic '{name}' exists, and is no unfinished restore. If an earlier run has created it, "
+        var limit = entries.First(static it => it.Name == SourceLimit).Value!;
+        return IsUnfinished(entries)
+            ? (long.MaxValue - long.Parse(limit, CultureInfo.InvariantCulture), topic.Partitions.Count)
+            : throw new MaintenanceException(
+                StopCause.TopicExists,
+                $"topic '{name}' exists, and is no unfinished restore. If an earlier run has created it, "
                     + "that restore is complete. Otherwise delete it, or name a new topic with --to-topic.");
-
-        bool Has(KeyValuePair<string, string> config) =>
-            entries.Any(it => it.Name == config.Key && it.Value == config.Value);
     }
 
     /// <summary>Creates the topic. Returns false if an unfinished restore has created it before.</summary>
@@ -79,7 +83,15 @@ internal sealed class RestoreTarget(ClusterQueries queries, string name, uint so
     /// <param name="given">The configs that replace the stored ones.</param>
     public async EngineTask<bool> Begin(NewTopic stored, IReadOnlyList<KeyValuePair<string, string>> given)
     {
-        var exists = await IsUnfinished(stored.PartitionCount);
+        var begun = await FindUnfinished();
+        if (begun?.PartitionCount < stored.PartitionCount || (begun?.Source ?? Source) != Source)
+        {
+            throw new MaintenanceException(
+                StopCause.Refused,
+                $"topic '{name}' is an unfinished restore from another source. Continue that one, or delete "
+                    + "the topic.");
+        }
+        var exists = begun is not null;
 
         // An existing name would be refused before the configs are validated.
         var trialName = exists ? $"restore-{queries.Shard.Random("restore").Next():x16}" : name;

@@ -92,8 +92,8 @@ internal sealed class BackupCreateCommand(Output output)
         if (report.OfOtherClusters is [var newest, ..] others)
         {
             parsed.Warn(
-                $"this cluster has no topic and no directory of backup {newest.Id}, so it was founded anew. "
-                    + $"If it has lost its volumes, restore that backup. The earlier backups "
+                $"this cluster was founded or restored anew after backup {newest.Id}. "
+                    + "If it has lost its volumes, restore that backup. The earlier backups "
                     + $"({others.Count}) stay until you run testbed backup delete");
         }
     }

@@ -116,8 +116,8 @@ internal sealed class BackupRestoreCommand(Output output)
         catch (Exception error)
             when (error is CommandException or OperationCanceledException && restore.BegunId is { } id)
         {
-            output.Error.WriteLine($"The restore of {options.ToTopic} is unfinished. The same command with "
-                + $"--backup {id} continues it.");
+            output.Error.WriteLine($"The restore of {options.ToTopic} from backup {id} is unfinished. Mend "
+                + "the cause, and run the same command again.");
             throw;
         }
     }

@@ -8,6 +8,7 @@ using System.Threading.Tasks;
 using Testbed.Maintenance.Backups;
 using Testbed.Maintenance.Health;
 using Testbed.Maintenance.Procedures;
+using Testbed.Maintenance.Restores;
 using Testbed.Operations;
 using Testbed.Operations.Cluster;
 using Testbed.Operations.Sessions;
@@ -55,7 +56,10 @@ internal sealed class HealthCommand
             flags._wait, flags._ignore, flags._ignoreBroker, flags._json,
         };
         flags._ignore.AcceptOnlyFromAmong(
-            [.. HealthRules.Kinds, WeakTopics.SingleReplica, WeakTopics.SingleInSync, UnfinishedWork.Kind]);
+            [
+                .. HealthRules.Kinds, WeakTopics.SingleReplica, WeakTopics.SingleInSync, UnfinishedWork.Kind,
+                UnfinishedRestores.Kind,
+            ]);
         flags._client.AddTo(command);
         command.SetAction((parsed, cancel) => flags.Run(output, parsed, cancel));
         return command;
@@ -72,9 +76,11 @@ internal sealed class HealthCommand
             var check = await Check(session, filter, isLast, cancel);
             if (isLast || check.Problems.Count == 0)
             {
-                var warnings = check.Topics is []
-                    ? []
-                    : await session.Maintain(it => WeakTopics.Find(it, check), cancel);
+                List<ClusterProblem> warnings = check.Topics is [] ? [] :
+                [
+                    .. await session.Maintain(it => WeakTopics.Find(it, check), cancel),
+                    .. await session.Maintain(it => UnfinishedRestores.Find(it, check), cancel),
+                ];
                 warnings.AddRange(check.Warnings);
                 warnings.AddRange(
                     check.Quorum is null ? [] : await session.Maintain(UnfinishedWork.Find, cancel));

@@ -1,6 +1,7 @@
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Maintenance.Backups;
+using Testbed.Node.Quorum;
 using Xunit;
 
 namespace Testbed.Tests.Runner;
@@ -51,6 +52,23 @@ public sealed class BackupRetentionTests
         garbage.Mark("manifests/0000000003-0000000000000001-00000010-20270101T000000.000Z", manifest: null);
 
         Assert.Equal(isGarbage, garbage.Has(key));
+    }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public void Equal_topics_on_other_disks_are_another_cluster_after_a_restore(bool isRestored, int count)
+    {
+        var clusterId = isRestored ? RestoredIds.Of("a backup") : "moved";
+        var manifest = new BackupManifest(clusterId, 0, new("", 0, 0, 0), [new(new(1, 1), new("t", 0))]);
+
+        var series = BackupRetention.SeriesOf(
+        [
+            ListedBackup.Of("first", manifest with { Directories = [new(2, 1)] }),
+            ListedBackup.Of("second", manifest with { Directories = [new(2, 2)] }),
+        ]);
+
+        Assert.Equal(count, series.Count);
     }
 
     private static string Expired(string store, BackupRetention retention)

@@ -96,22 +96,34 @@ public sealed class TopicRestoreTests(OwnBroker broker) : IClassFixture<OwnBroke
     }
 
     [Fact]
-    public async Task An_unfinished_restore_continues_only_from_its_own_backup()
+    public async Task An_unfinished_restore_is_shown_and_continues_only_from_its_own_backup()
     {
-        await Produce("resumed", "one");
-        await Succeed("groups --reset-offsets --group clashing --topic resumed --to-latest --execute");
-        var id = await Create();
-        await Succeed("groups --delete --group clashing");
-        await Succeed("share-groups --reset-offsets --group clashing --topic resumed --to-latest --execute");
-        var stopped = await Run(Restore("resumed --to-topic half --group clashing"));
-        await Create();
+        var id = await BeginRestore("resumed", "half");
+        await Succeed("produce --topic resumed", "two");
+        var later = await Create("--exclude-topic half");
+        var health = await Succeed("health");
 
-        var other = await Run(Restore("resumed --to-topic half"));
-        await Succeed(Restore($"resumed --to-topic half --backup {id}"));
+        var other = await Run(Restore($"resumed --to-topic half --backup {later}"));
+        var continued = await Succeed(Restore("resumed --to-topic half"));
 
-        Assert.Contains($"The same command with --backup {id} continues it", stopped.Error);
+        Assert.Contains("warning: the restore of topic half is running, or was interrupted", health.Text);
         Assert.Contains("an unfinished restore from another source", other.Error);
+        Assert.Contains($"from backup {id}", continued.Text);
         Assert.Equal("one\n", (await Succeed("consume --topic half --from-beginning --exit-at-end")).Text);
+    }
+
+    /// <summary>The job waits for a minute before it gives a partition up.</summary>
+    [LongFact]
+    public async Task A_backup_beside_an_unfinished_restore_displaces_no_whole_one()
+    {
+        var id = await BeginRestore("displaced", "partial");
+
+        var run = await Run($"backup create --to {_folder.Path} --keep 1");
+
+        await Succeed("topics --delete --topic partial");
+        Assert.Equal(ExitCode.Failed, run.ExitCode);
+        Assert.Contains("lacks partial-0: its restore is unfinished", run.Error);
+        Assert.Contains(id, (await Invocation.Run("backup", "list", "--from", _folder.Path)).Text);
     }
 
     [Fact]
@@ -159,9 +171,22 @@ public sealed class TopicRestoreTests(OwnBroker broker) : IClassFixture<OwnBroke
 
     private string Restore(string flags) => $"backup restore --from {_folder.Path} --topic {flags}";
 
-    private async Task<string> Create()
+    /// <summary>Returns the backup. Its group has become a share group, and so refuses its offsets.</summary>
+    private async Task<string> BeginRestore(string topic, string name)
     {
-        var run = await Succeed($"backup create --to {_folder.Path} --json");
+        await Produce(topic, "one");
+        await Succeed($"groups --reset-offsets --group {topic} --topic {topic} --to-latest --execute");
+        var id = await Create();
+        await Succeed($"groups --delete --group {topic}");
+        await Succeed($"share-groups --reset-offsets --group {topic} --topic {topic} --to-latest --execute");
+        var stopped = await Run(Restore($"{topic} --to-topic {name} --group {topic}"));
+        Assert.Contains($"from backup {id} is unfinished", stopped.Error);
+        return id;
+    }
+
+    private async Task<string> Create(string flags = "")
+    {
+        var run = await Succeed($"backup create --to {_folder.Path} --json {flags}".TrimEnd());
         return $"{JsonElement.Parse(run.Text).GetProperty("id")}";
     }
 

@@ -127,8 +127,10 @@ internal sealed class BackupRounds(
         (progress.Obstacle, progress.TotalBytes) = (null, progress.DoneBytes);
         foreach (var (it, saved) in cut.Partitions.Zip(manifest.Partitions))
         {
-            saved.Problem = it.Ends is null ? "no leader knows its end; see testbed health" : null;
-            if (it.Ends is { } ends)
+            saved.Problem = it.IsBeingRestored ? SavedPartition.Unfinished
+                : it.Ends is null ? "no leader knows its end; see testbed health"
+                : null;
+            if (it is { IsBeingRestored: false, Ends: { } ends })
             {
                 copies.Add(new(queries, saved, it.Leader, ends) { Store = Store, Pace = Pace });
                 copies[^1].Prepare(manifest.TimeMs);

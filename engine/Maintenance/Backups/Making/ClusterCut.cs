@@ -28,4 +28,8 @@ internal sealed record ClusterCut(
 /// <param name="Leader">The broker that has led it.</param>
 /// <param name="Ends">The answer of that broker, or null if no leader has known the ends.</param>
 internal sealed record CutPartition(
-    Uuid TopicId, TopicPartition Name, NodeId Leader, DescribeLogDirsResponseEnd? Ends);
+    Uuid TopicId, TopicPartition Name, NodeId Leader, DescribeLogDirsResponseEnd? Ends)
+{
+    /// <summary>True if its topic is the target of an unfinished restore.</summary>
+    public bool IsBeingRestored { get; init; }
+}

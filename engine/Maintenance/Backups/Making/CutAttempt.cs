@@ -4,6 +4,7 @@ using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Maintenance.Queries;
+using Testbed.Maintenance.Restores;
 using Testbed.Node.Backups;
 using Testbed.Node.Controller;
 using Testbed.Wire;
@@ -49,11 +50,13 @@ internal sealed class CutAttempt(ClusterQueries queries, TopicChoice choice)
         var topics = image.Topics.Where(it => choice.Has(it.Name)).ToList();
         var partitions =
             from topic in topics
+            let configs = image.Configs(ConfigResource.OfTopic(topic.Name))
+            let isBeingRestored = RestoreTarget.IsUnfinished(key => configs.Find(key))
             from partition in topic.Partitions
             let name = new TopicPartition(topic.Name, partition.Index)
             select told[(topic.Id, partition.Index, partition.LeaderEpoch.Value)].ToList() is [var it]
-                ? new CutPartition(topic.Id, name, it.Broker, it.Ends)
-                : new CutPartition(topic.Id, name, NodeId.None, null);
+                ? new CutPartition(topic.Id, name, it.Broker, it.Ends) { IsBeingRestored = isBeingRestored }
+                : new CutPartition(topic.Id, name, NodeId.None, null) { IsBeingRestored = isBeingRestored };
         var directories = image.Brokers.SelectMany(static it => it.Directories);
         return new(
             metadata,

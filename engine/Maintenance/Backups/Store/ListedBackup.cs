@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Quorum;
 
 namespace Testbed.Maintenance.Backups;
 
@@ -42,13 +43,16 @@ internal sealed record ListedBackup
     public static ListedBackup Of(string key, BackupManifest manifest)
     {
         List<Uuid> topics = [.. manifest.Partitions.Select(static it => it.TopicId).Distinct()];
+
+        // Each restore of one backup has the same cluster id and topics, but its own directories.
+        var hasOwnTopics = !RestoredIds.Has(manifest.ClusterId) || manifest.Directories is [];
         return new()
         {
             Key = key,
             ClusterId = manifest.ClusterId,
             TimeMs = manifest.TimeMs,
             Choice = manifest.Choice.Text,
-            Ids = [.. topics, .. manifest.Directories],
+            Ids = [.. hasOwnTopics ? topics : [], .. manifest.Directories],
             Lacks = [.. manifest.Lacks.Select(static it => it.Name)],
             TopicCount = topics.Count,
             PartitionCount = manifest.Partitions.Count,

@@ -9,6 +9,9 @@ namespace Testbed.Maintenance.Backups;
 /// <summary>The records of one partition that the store has.</summary>
 internal sealed class SavedPartition(Uuid topicId, TopicPartition name)
 {
+    /// <summary>A <see cref="Problem"/>. Saving such a topic would let its part displace the whole.</summary>
+    public const string Unfinished = "its restore is unfinished; continue that, or delete the topic";
+
     public Uuid TopicId => topicId;
 
     public TopicPartition Name => name;

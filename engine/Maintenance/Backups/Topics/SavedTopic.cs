@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using Testbed.Foundation;
 using Testbed.Maintenance.Queries;
 using Testbed.Node.Controller;
@@ -14,6 +15,10 @@ internal sealed record SavedTopic(BackupManifest Manifest, MetadataImage Image, 
 {
     public List<SavedPartition> Partitions => [.. Manifest.Partitions.Where(it => it.TopicId == Topic.Id)];
 
+    /// <summary>Returns the number by which an unfinished restore remembers its backup and topic.</summary>
+    public static uint SourceOf(BackupManifest manifest, Uuid topicId) =>
+        Crc32C.Of(Encoding.UTF8.GetBytes($"{manifest.Id} {topicId}"));
+
     /// <summary>
     /// The newest backup may be from after the topic's deletion. It may also have an empty topic that a
     /// client has created since, so without an id, all backups must mean the same topic by the name.
@@ -21,9 +26,10 @@ internal sealed record SavedTopic(BackupManifest Manifest, MetadataImage Image, 
     /// <param name="store">The backups.</param>
     /// <param name="name">The topic.</param>
     /// <param name="id">Null for the newest backup that has the topic.</param>
-    public static async EngineTask<SavedTopic> Find(BackupStore store, string name, string? id)
+    /// <param name="begun">The source of an unfinished restore, which replaces the newest; or null.</param>
+    public static async EngineTask<SavedTopic> Find(BackupStore store, string name, string? id, long? begun)
     {
-        var manifest = await store.Manifest(id ?? await NewestWith(store, name));
+        var manifest = await store.Manifest(id ?? await Choose(store, name, begun));
         if (manifest.Partitions.All(it => it.Name.Topic != name))
         {
             throw Refusal($"backup {id} has no topic '{name}'. Without --backup, all backups are searched");
@@ -34,21 +40,24 @@ internal sealed record SavedTopic(BackupManifest Manifest, MetadataImage Image, 
 
     private static MaintenanceException Refusal(string words) => new(StopCause.Refused, words);
 
-    private static async EngineTask<string> NewestWith(BackupStore store, string name)
+    private static async EngineTask<string> Choose(BackupStore store, string name, long? begun)
     {
         var newest = new OrderedDictionary<Uuid, (string Id, long SizeBytes)>();
         string? unreadable = null;    // a later backup that may have the topic too
+        string? continued = null;
         await store.ReadEach(store.Manifests, (key, manifest) =>
         {
             unreadable = manifest is null ? BackupKeys.IdOf(key) : unreadable;
-            if (manifest?.Partitions.Where(it => it.Name.Topic == name).ToList() is [var first, ..] all)
+            if (manifest?.Partitions.Where(it => it.Name.Topic == name).ToList() is [var first, ..] all
+                && first.Problem != SavedPartition.Unfinished)
             {
                 newest[first.TopicId] = (manifest.Id, all.Sum(static it => it.SizeBytes));
                 unreadable = null;
+                continued = SourceOf(manifest, first.TopicId) == begun ? manifest.Id : continued;
             }
         });
         var found = string.Join(", ", newest.Values.Select(static it => $"{it.Id} ({it.SizeBytes} bytes)"));
-        return newest.Count switch
+        return continued ?? newest.Count switch
         {
             0 when store.Manifests is [] => throw store.Objects.Failure(BackupStore.Empty),
             _ when unreadable is not null => throw Refusal(

@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using System.Linq;
-using System.Text;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Maintenance.Health;
@@ -33,11 +32,11 @@ internal sealed class TopicRestore(ClusterQueries queries, BackupObjects objects
         {
             throw Refusal($"only the brokers write to {name}. Restore a topic with --group to get offsets");
         }
-        var saved = await SavedTopic.Find(await BackupStore.Open(objects), options.Topic, options.BackupId);
+        var (store, target) = (await BackupStore.Open(objects), new RestoreTarget(queries, name));
+        var begun = await target.FindUnfinished();
+        var saved = await SavedTopic.Find(store, options.Topic, options.BackupId, begun?.Source);
         var (manifest, image, topic) = saved;
-        var source = Crc32C.Of(Encoding.UTF8.GetBytes($"{manifest.Id} {topic.Id}"));
-        var target = new RestoreTarget(queries, name, source);
-        await target.IsUnfinished(topic.Partitions.Count);
+        target.Source = SavedTopic.SourceOf(manifest, topic.Id);
         var groups = options.Groups is []
             ? []
             : await new SavedGroups(new(objects, manifest), topic.Id, topic.Name).Read(options.Groups);
