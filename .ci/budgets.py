@@ -70,7 +70,10 @@ def check(folder: Path) -> int:
 
 
 if __name__ == "__main__":
-    if sys.argv[1] == "--measure":
-        Path(sys.argv[2]).write_text(str(min(fixed_work_seconds() for _ in range(MEASUREMENT_COUNT))))
-    else:
-        sys.exit(check(Path(sys.argv[1])))
+    match sys.argv[1:]:
+        case ["--measure", file]:
+            Path(file).write_text(str(min(fixed_work_seconds() for _ in range(MEASUREMENT_COUNT))))
+        case [folder] if (Path(folder) / "machine").is_file():
+            sys.exit(check(Path(folder)))
+        case _:
+            sys.exit(__doc__)
