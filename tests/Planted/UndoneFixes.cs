@@ -374,5 +374,10 @@ internal static class UndoneFixes
         new("fenced-long-after-a-power-cut", ["E4"], [
             new("sim/Strict/Causes/Disturbances.cs", "_silentlyDead.Add(registered);", ""),
         ]),
+
+        // An election interrupts the scrub of the only other copy, and the procedure takes that for damage.
+        new("election-stops-a-replacement", ["V10"], [
+            new("engine/Maintenance/Procedures/HarmGate.cs", "doubted.Select", "doubted.Take(0).Select"),
+        ]),
     ];
 }

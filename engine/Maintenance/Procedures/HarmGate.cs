@@ -40,20 +40,16 @@ internal sealed class HarmGate(ProcedureRun run, HealthWaits health)
     /// </summary>
     public async EngineTask VerifyCopies(int broker)
     {
-        ClusterScrub? scrub = null;
-        scrub = new ClusterScrub(topic: null, broker: null, run.Options.ThrottleBytesPerSecond)
+        _unverified = await Unverified(broker, topic: null);
+
+        // An election interrupts the reading of a replica, so a topic is read again before a refusal.
+        var needed = _unverified is [] ? [] : Needed(await run.Ask(() => IsrSurvey.Run(run.Queries)), broker);
+        var doubted = needed.Where(name => _unverified.Exists(it => it.Partition == name));
+        foreach (var topic in doubted.Select(static it => it.Topic).Distinct().ToList())
         {
-            SharedWith = broker,
-            OnProgress = () => run.Watcher.OnWaiting(
-                $"the other brokers have verified {scrub!.CheckedBytes / 1_000_000} of "
-                + $"{scrub.TotalBytes / 1_000_000} MB"),
-        };
-        var reports = await run.Ask(() => scrub.Run(run.Queries));
-        foreach (var report in reports.Where(static it => it.IsUnable))
-        {
-            run.Note($"broker {report.Broker} runs Kafka or an earlier release, so its copies are not read");
+            _unverified.RemoveAll(it => it.Partition?.Topic == topic);
+            _unverified.AddRange(await Unverified(broker, topic));
         }
-        _unverified = reports.FindAll(static it => !it.IsReadable && !it.IsUnable);
         await RequireCopies(broker);
     }
 
@@ -68,20 +64,43 @@ internal sealed class HarmGate(ProcedureRun run, HealthWaits health)
     /// <summary>Returns why the broker's files are still needed, or null.</summary>
     public string? LastCopies(IsrSurvey survey, int broker)
     {
-        // A broker that is down has left the ISR, so this looks for another member.
-        var needed = survey.Partitions.Where(it => it.Value.Replicas.Contains(broker)
-            && it.Value.SurelyInSync.TrueForAll(id => id == broker || FlawOf(it.Key, id) is not null))
-                .ToList();
-        if (needed is not [var (name, partition), ..])
+        if (Needed(survey, broker) is not [var name, ..] needed)
         {
             return null;
         }
-        var flaw =
-            partition.SurelyInSync.Select(id => FlawOf(name, id)).OfType<ScrubReport>().FirstOrDefault();
-        var names = HealthRules.Named(needed.Select(static it => $"{it.Key}"), NamesMax);
+        var flaw = survey.Partitions[name].SurelyInSync.Select(id => FlawOf(name, id))
+            .OfType<ScrubReport>().FirstOrDefault();
+        var names = HealthRules.Named(needed.Select(static it => $"{it}"), NamesMax);
         return $"no other broker has all records of {names}. " + (flaw is null
             ? "Start their other brokers, or give them one with testbed reassign-partitions"
             : $"The copy of {name} on broker {flaw.Broker} is not verified: {flaw.Words}. See testbed scrub");
+    }
+
+    /// <summary>A broker that is down has left the ISR, so this looks for another member.</summary>
+    private List<TopicPartition> Needed(IsrSurvey survey, int broker) =>
+    [
+        .. from it in survey.Partitions
+           where it.Value.Replicas.Contains(broker)
+               && it.Value.SurelyInSync.TrueForAll(id => id == broker || FlawOf(it.Key, id) is not null)
+           select it.Key,
+    ];
+
+    private async EngineTask<List<ScrubReport>> Unverified(int broker, string? topic)
+    {
+        ClusterScrub? scrub = null;
+        scrub = new ClusterScrub(topic, broker: null, run.Options.ThrottleBytesPerSecond)
+        {
+            SharedWith = broker,
+            OnProgress = () => run.Watcher.OnWaiting(
+                $"the other brokers have verified {scrub!.CheckedBytes / 1_000_000} of "
+                + $"{scrub.TotalBytes / 1_000_000} MB"),
+        };
+        var reports = await run.Ask(() => scrub.Run(run.Queries));
+        foreach (var report in reports.Where(static it => it.IsUnable))
+        {
+            run.Note($"broker {report.Broker} runs Kafka or an earlier release, so its copies are not read");
+        }
+        return reports.FindAll(static it => !it.IsReadable && !it.IsUnable);
     }
 
     private ScrubReport? FlawOf(TopicPartition partition, int broker) =>
