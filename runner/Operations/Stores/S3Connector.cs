@@ -26,6 +26,12 @@ internal sealed class S3Connector(StoreAccess access) : IDisposable
     private Task<AmazonS3Client>? _connecting;    // guarded by _lock
     private AmazonS3Client? _client;              // written only by _connecting
 
+    /// <summary>The reason of a long search; null if only the process was slow or paused.</summary>
+    private string? Sought =>
+        _client is null && access is { Region: null, Endpoint: null } ? S3Problems.NoRegion
+        : access.AccessKeyId is null ? S3Problems.NoCredentials
+        : null;
+
     /// <exception cref="S3ProblemException">The region or the credentials are missing.</exception>
     public async Task<AmazonS3Client> Client(CancellationToken cancel)
     {
@@ -41,12 +47,9 @@ internal sealed class S3Connector(StoreAccess access) : IDisposable
             // Outside Amazon's machines, the search ends with requests that may get no response.
             return await connecting.WaitAsync(TimeSpan.FromMilliseconds(access.TimeoutMs * 0.9), cancel);
         }
-        catch (TimeoutException)
+        catch (TimeoutException) when (Sought is { } problem)
         {
-            throw new S3ProblemException(
-                _client is null && access is { Region: null, Endpoint: null } ? S3Problems.NoRegion
-                : access.AccessKeyId is null ? S3Problems.NoCredentials
-                : HostedStore.TimedOut);
+            throw new S3ProblemException(problem);
         }
     }
 
