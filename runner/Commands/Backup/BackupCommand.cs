@@ -146,7 +146,7 @@ internal sealed class BackupCommand(Output output, BackupStoreFlags store)
         {
             var writer = new BackupWriter(await BackupStore.Open(objects), lease);
             await writer.Remove([key]);
-            await writer.Sweep(takesFormer: BackupKeys.IsFormerManifest(key));
+            await writer.Sweep(takesFormer: BackupKeys.IsFormerManifest(key), known: []);
             return [.. objects.Notices];
         }
         finally

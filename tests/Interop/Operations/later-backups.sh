@@ -17,7 +17,8 @@ restore() {
     kill "$pid"
     wait "$pid"
     rm -r data
-    ./testbed format --from-backup "$1" --brokers 1 "${node[@]}"
+    newest=$(./testbed backup list --from "$1" | awk 'END { print $1 }')
+    ./testbed format --from-backup "$1" --backup "$newest" --brokers 1 "${node[@]}"
     start
 }
 

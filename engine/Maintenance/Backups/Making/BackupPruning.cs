@@ -27,7 +27,7 @@ internal sealed class BackupPruning(BackupWriter writer, BackupReport report)
             await writer.Remove(expired.ConvertAll(static it => it.Key));
             report.Deleted = expired.ConvertAll(static it => it.Id);
         }
-        await writer.Sweep(takesFormer: retention is not null);
+        await writer.Sweep(takesFormer: retention is not null, backups);
     }
 
     /// <summary>

@@ -18,7 +18,7 @@ internal sealed record BackupCatalog(
     private const string Version = "2";
 
     /// <summary>Returns null if the lines are those of a later release.</summary>
-    public static BackupCatalog? TryParse(List<string[]> lines) => lines is
+    public static BackupCatalog? TryParse(IEnumerable<string[]> lines) => lines.ToList() is
         [[Format, Version, var first], ["backups", .. var backups], ["unfinished", .. var unfinished],
             ["damaged", .. var damaged]]
         ? new(backups, unfinished.FirstOrDefault(), damaged, first)

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
@@ -24,6 +25,7 @@ internal static class BackupManifestText
 {
     private const string Format = "testbed-backup";
     private const string Compacted = "compacted";
+    private const int HeadLines = 5;
 
     public static byte[] Write(BackupManifest manifest) => BackupText.Write(
     [
@@ -37,28 +39,30 @@ internal static class BackupManifestText
     ]);
 
     /// <summary>Returns null if the lines are those of a later release.</summary>
-    public static BackupManifest? TryParse(List<string[]> lines) => lines switch
+    public static BackupManifest? TryParse(IEnumerable<string[]> lines) => HeadOf(lines) switch
     {
-        [[Format, "1", .. var cluster, var time, var size, var crc], .. var rest] => new(
+        [[Format, "1", .. var cluster, var time, var size, var crc], ..] => new(
             string.Join(' ', cluster),
             Number(time),
             RangeOf([$"metadata/{size}-{Number(crc):x8}.checkpoint", "0", size, crc]),
-            PartitionsOf(rest)),
+            PartitionsOf(lines)),
         [[Format, "2", var time, .. var range], ["cluster", .. var cluster], ["choice", .. var choice],
-            ["directories", .. var directories], ["processes", .. var processes], .. var rest] =>
-            new(string.Join(' ', cluster), Number(time), RangeOf(range), PartitionsOf(rest))
+            ["directories", .. var directories], ["processes", .. var processes]] =>
+            new(string.Join(' ', cluster), Number(time), RangeOf(range), PartitionsOf(lines))
             {
                 Choice = TopicChoice.Parse(choice),
                 Directories = [.. directories.Select(IdOf)],
                 Processes = [.. processes.Select(IdOf)],
                 Settings =
                 [
-                    .. rest.Where(static it => it[0] == "setting")
+                    .. lines.Skip(HeadLines).TakeWhile(static it => it[0] == "setting")
                         .Select(static it => new InheritedSetting(it[1], it[2], string.Join(' ', it[3..]))),
                 ],
             },
         _ => null,
     };
+
+    private static List<string[]> HeadOf(IEnumerable<string[]> lines) => [.. lines.Take(HeadLines)];
 
     private static IEnumerable<string> LinesOf(SavedPartition saved)
     {
@@ -74,7 +78,7 @@ internal static class BackupManifestText
         }
     }
 
-    private static List<SavedPartition> PartitionsOf(List<string[]> lines)
+    private static List<SavedPartition> PartitionsOf(IEnumerable<string[]> lines)
     {
         var partitions = new List<SavedPartition>();
         foreach (var line in lines)
@@ -92,15 +96,15 @@ internal static class BackupManifestText
             {
                 partitions[^1].Problem = string.Join(' ', reason);
             }
-            else if (line is ["piece", .. var words])
+            else if (line is ["piece", ..])
             {
-                partitions[^1].Pieces.Add(PieceOf(partitions[^1], words));
+                partitions[^1].Pieces.Add(PieceOf(partitions[^1], line.AsSpan(1)));
             }
         }
         return partitions;
     }
 
-    private static SavedPiece PieceOf(SavedPartition saved, string[] words)
+    private static SavedPiece PieceOf(SavedPartition saved, ReadOnlySpan<string> words)
     {
         var (baseOffset, end) = (Number(words[0]), Number(words[1]));
         if (words is not [_, _, var size, var crc])
@@ -118,7 +122,7 @@ internal static class BackupManifestText
 
     private static string TextOf(StoredRange it) => $"{it.Key} {it.Position} {it.SizeBytes} {it.Crc}";
 
-    private static StoredRange RangeOf(string[] words) =>
+    private static StoredRange RangeOf(ReadOnlySpan<string> words) =>
         new(words[0], (int)Number(words[1]), (int)Number(words[2]), (uint)Number(words[3]));
 
     private static Uuid IdOf(string word)

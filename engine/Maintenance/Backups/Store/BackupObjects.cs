@@ -58,9 +58,9 @@ internal sealed class BackupObjects(IShard shard, IObjectStore store)
     }
 
     /// <summary>Returns the words of a <see cref="BackupText"/>; null if it is missing or damaged.</summary>
-    public async EngineTask<List<string[]>?> ReadText(StoreEntry entry)
+    public async EngineTask<IEnumerable<string[]>?> ReadText(StoreEntry entry)
     {
-        List<string[]>? lines = null;
+        IEnumerable<string[]>? lines = null;
         for (var count = 0; count < ReadsMax && lines is null; count++)
         {
             lines = BackupText.TryRead((await Read(entry.Key, (int)entry.SizeBytes)).Span);

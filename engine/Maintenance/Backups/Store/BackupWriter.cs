@@ -77,16 +77,24 @@ internal sealed class BackupWriter(BackupStore store, BackupLease lease)
 
     /// <summary>Deletes the objects that no backup needs.</summary>
     /// <param name="takesFormer">True to delete those of release 7 too.</param>
-    public async EngineTask Sweep(bool takesFormer)
+    /// <param name="known">The backups whose manifests the run has read already.</param>
+    public async EngineTask Sweep(bool takesFormer, IReadOnlyList<ListedBackup> known)
     {
         Invariant.Assert(_committedKey is not null);
         var garbage = new BackupGarbage(lease.Run, takesFormer);
         garbage.Mark(lease.Key);
         garbage.Mark(_committedKey!);
         var present = await BackupStore.Open(store.Objects);
-        var manifests = present.Manifests.Where(BackupKeys.IsFormerManifest).Concat(_catalog.Backups);
+        List<string> unread = [.. present.Manifests.Where(BackupKeys.IsFormerManifest), .. _catalog.Backups];
+        foreach (var backup in known)
+        {
+            if (unread.Remove(backup.Key))
+            {
+                backup.Objects.Append(backup.Key).ToList().ForEach(garbage.Mark);
+            }
+        }
         await present.ReadEach(
-            _catalog.Unfinished is { } progress ? manifests.Append(progress) : manifests, garbage.Mark);
+            _catalog.Unfinished is { } progress ? unread.Append(progress) : unread, garbage.Mark);
         await store.Objects.Delete(
             present.Entries.Concat(await store.Objects.Uploads()).Where(it => garbage.Has(it.Key)));
     }

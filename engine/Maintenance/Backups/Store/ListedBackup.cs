@@ -29,6 +29,9 @@ internal sealed record ListedBackup
     /// <summary>True if one of its objects is missing or short, or is known to be damaged.</summary>
     public bool IsDamaged { get; init; }
 
+    /// <summary>The keys of its objects.</summary>
+    public IReadOnlyList<string> Objects { get; init; } = [];
+
     public int TopicCount { get; init; }
 
     public int PartitionCount { get; init; }
@@ -54,6 +57,7 @@ internal sealed record ListedBackup
             Choice = manifest.Choice.Text,
             Ids = [.. hasOwnTopics ? topics : [], .. manifest.Directories],
             Lacks = [.. manifest.Lacks.Select(static it => it.Name)],
+            Objects = [.. manifest.Ranges.Select(static it => it.Key).Distinct()],
             TopicCount = topics.Count,
             PartitionCount = manifest.Partitions.Count,
             SizeBytes = manifest.Ranges.Sum(static it => (long)it.SizeBytes),
