@@ -16,6 +16,9 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
     private const sbyte Set = 0;
     private const sbyte Delete = 1;
 
+    /// <summary>The settings to describe, or null for all.</summary>
+    public List<string>? Keys { get; init; }
+
     /// <summary>Describes the settings of the resources, in the order of the names.</summary>
     public async EngineTask<AdminResult<IReadOnlyList<ConfigDescription>>> Describe(
         ConfigResourceKind kind, IReadOnlyList<string> names, long timeoutMs)
@@ -104,7 +107,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
             {
                 ResourceType = (sbyte)kind,
                 ResourceName = name,
-                ConfigurationKeys = null,
+                ConfigurationKeys = Keys,
             });
         }
         var broker = names.Count == 1 ? BrokerOf(kind, names[0]) : null;

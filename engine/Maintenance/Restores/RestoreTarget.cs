@@ -24,6 +24,13 @@ internal sealed class RestoreTarget(ClusterQueries queries, string name)
     public static Settings Keeping => NoSettings
         .Add("retention.ms", "-1").Add("retention.bytes", "-1").Add("cleanup.policy", "delete");
 
+    /// <summary>The configs with which a topic also takes each batch unchanged.</summary>
+    public static Settings Unchanging { get; } = Keeping
+        .Add("compression.type", "producer")
+        .Add("max.message.bytes", $"{int.MaxValue - 1}")
+        .Add("message.timestamp.type", "CreateTime")
+        .Add("message.timestamp.before.max.ms", $"{long.MaxValue}");
+
     /// <summary>
     /// Tells the sources apart, so that no restore resumes that of another. The topic has it in a limit that
     /// is too high to matter.
@@ -38,12 +45,6 @@ internal sealed class RestoreTarget(ClusterQueries queries, string name)
 
     private static Settings NoSettings =>
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
-
-    private static Settings Unchanging { get; } = Keeping
-        .Add("compression.type", "producer")
-        .Add("max.message.bytes", $"{int.MaxValue - 1}")
-        .Add("message.timestamp.type", "CreateTime")
-        .Add("message.timestamp.before.max.ms", $"{long.MaxValue}");
 
     private Settings Restoring => Unchanging.Add(SourceLimit, $"{long.MaxValue - Source}");
 

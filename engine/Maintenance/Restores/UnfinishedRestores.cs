@@ -16,8 +16,8 @@ internal static class UnfinishedRestores
     public static async EngineTask<List<ClusterProblem>> Find(ClusterQueries queries, HealthCheck check)
     {
         var names = check.Topics.Select(static it => it.Name).ToList();
-        var described =
-            await queries.Admin.DescribeConfigs(ConfigResourceKind.Topic, names, ClusterQueries.TimeoutMs);
+        var configs = new ConfigAdmin(queries.Client) { Keys = [.. RestoreTarget.Unchanging.Keys] };
+        var described = await configs.Describe(ConfigResourceKind.Topic, names, ClusterQueries.TimeoutMs);
         return
         [
             .. from topic in described.Value ?? []
