@@ -11,10 +11,11 @@ echo "BACKUP_SEED=$seed draws the same fates" >&2
 create=(./testbed backup create --to "$store" --store-config store.properties --keep 4 --bootstrap-server "$servers")
 list() { ./testbed backup list --from "$store" --store-config store.properties; }
 
-# A pause outlasts the lease. A job that is not killed must succeed.
+# A pause outlasts the lease. A job that is not killed must succeed. The throttle grows with the logs, so that each job
+# copies for some seconds.
 job() {
     local fate=$1 delay=$2 pid
-    "${create[@]}" --throttle 200000 >>jobs.log 2>&1 & pid=$!
+    "${create[@]}" --throttle $((round * 200000)) >>jobs.log 2>&1 & pid=$!
     sleep "$delay"
     case $fate in
         0) kill -9 $pid 2>/dev/null || true ;;
@@ -29,7 +30,7 @@ tb topics --create --topic out --partitions 5
     ./testbed produce --topic in --bootstrap-server "$servers" & echo $! >feeder.pid
 copy
 await has_output 20
-for _ in {1..10}; do
+for round in {1..10}; do
     pids=()
     for _ in {1..5}; do
         job $((RANDOM % 5)) "$((1 + RANDOM % 8)).$((RANDOM % 10))" & pids+=($!)
