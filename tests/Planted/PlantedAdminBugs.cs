@@ -202,10 +202,10 @@ internal static class PlantedAdminBugs
         new("second-batch-dropped", ["raw-response"], [
             new(
                 "engine/Node/Requests/Producing/BatchAppender.cs",
-                "var (rules, version) = (",
+                "var verdict = BatchValidator",
                 "var frame = BatchFrame.Of(records.Span);\n"
                 + "records = frame.Framing == BatchFraming.Whole ? records[..(int)frame.SizeBytes] : records;"
-                + "var (rules, version) = ("),
+                + "var verdict = BatchValidator"),
         ]),
 
         // A fetch session may change between topic names and topic ids.
